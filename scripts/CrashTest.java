@@ -33,6 +33,7 @@ import scripts.lib.crashtest.options.ArgumentFiles;
 import scripts.lib.crashtest.options.CrashTestOptions;
 import scripts.lib.crashtest.run.CrashTestRun;
 import scripts.lib.crashtest.run.CrashTrials;
+import scripts.lib.crashtest.run.Discovery;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
@@ -41,15 +42,17 @@ import scripts.lib.experiments.explore.ExploreOptions;
 @Command(
         name = "crash-test",
         modelTransformer = FormerOptions.OwnCluster.class,
-        customSynopsis = "crash-test --input TOPIC [OPTION...] -- COMMAND...",
+        customSynopsis = "crash-test [--input TOPIC] [OPTION...] -- COMMAND...",
         header = {
+            "./jbang crash-test -- python3 relay.py",
             "./jbang crash-test --input orders --output invoices -- python3 relay.py",
             "./jbang crash-test --input orders --output invoices -- docker run shop:latest"
         },
         description = {
             "Checks whether your application loses or repeats records. It starts a Kafka cluster, feeds records to the"
                     + " input topic, and runs the application behind a proxy. It then crashes the application at the"
-                    + " worst moments, injects Kafka faults, and compares the output with the input.",
+                    + " worst moments, injects Kafka faults, and compares the output with the input. Without --input,"
+                    + " it only watches the application, and prints the options that fit it.",
             "",
             "@FILE, as the last option, reads further ones from a file, in which # starts a comment. The exit code is"
                     + " 0 for PASS, 13 for FAIL and 14 for INCOMPLETE."
@@ -131,6 +134,9 @@ public class CrashTest implements Callable<Integer> {
         explore.validate(common.spec.commandLine().getParseResult(), "--seed");
         explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
         junit.requireUsable();
+        if (options.isDiscovery()) {
+            return new Discovery(options, common, Optional.ofNullable(out)).run();
+        }
         if (explore.isRequested()) {
             var setup =
                     new Exploration.Setup(explore, Optional.ofNullable(seed), out, NodesFolder.defaultDataDir(), "en");

@@ -89,7 +89,6 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/network/Link.java
-//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
@@ -125,6 +124,7 @@
 //SOURCES ../lib/crashtest/app/AppDrain.java
 //SOURCES ../lib/crashtest/app/AppTimeouts.java
 //SOURCES ../lib/crashtest/app/AppWaits.java
+//SOURCES ../lib/crashtest/app/Awaited.java
 //SOURCES ../lib/crashtest/app/IdleTimer.java
 //SOURCES ../lib/crashtest/app/InputPacing.java
 //SOURCES ../lib/crashtest/app/InputProgress.java
@@ -148,12 +148,14 @@
 //SOURCES ../lib/crashtest/calls/Treatment.java
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Causes.java
+//SOURCES ../lib/crashtest/checks/Clues.java
 //SOURCES ../lib/crashtest/checks/CommitTimer.java
 //SOURCES ../lib/crashtest/checks/CoverageCheck.java
 //SOURCES ../lib/crashtest/checks/DestinationCheck.java
 //SOURCES ../lib/crashtest/checks/Differences.java
 //SOURCES ../lib/crashtest/checks/Duplicates.java
 //SOURCES ../lib/crashtest/checks/EndingCheck.java
+//SOURCES ../lib/crashtest/checks/Explanation.java
 //SOURCES ../lib/crashtest/checks/FaultCheck.java
 //SOURCES ../lib/crashtest/checks/FinalValues.java
 //SOURCES ../lib/crashtest/checks/Finding.java
@@ -171,6 +173,7 @@
 //SOURCES ../lib/crashtest/checks/RestartCheck.java
 //SOURCES ../lib/crashtest/checks/SinkOutput.java
 //SOURCES ../lib/crashtest/checks/StallCheck.java
+//SOURCES ../lib/crashtest/checks/SymptomCheck.java
 //SOURCES ../lib/crashtest/checks/TopicOutput.java
 //SOURCES ../lib/crashtest/faults/AppTraits.java
 //SOURCES ../lib/crashtest/faults/Family.java
@@ -194,6 +197,7 @@
 //SOURCES ../lib/crashtest/faults/dependencies/Toxics.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtime.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtimes.java
+//SOURCES ../lib/crashtest/faults/eachcall/Attempts.java
 //SOURCES ../lib/crashtest/faults/eachcall/Background.java
 //SOURCES ../lib/crashtest/faults/eachcall/CallFault.java
 //SOURCES ../lib/crashtest/faults/eachcall/CallFaults.java
@@ -201,11 +205,14 @@
 //SOURCES ../lib/crashtest/faults/eachcall/CallStep.java
 //SOURCES ../lib/crashtest/faults/eachcall/CallSurvey.java
 //SOURCES ../lib/crashtest/faults/eachcall/CallTable.java
+//SOURCES ../lib/crashtest/faults/eachcall/CallTrace.java
+//SOURCES ../lib/crashtest/faults/eachcall/CellStory.java
 //SOURCES ../lib/crashtest/faults/eachcall/Fate.java
 //SOURCES ../lib/crashtest/faults/eachcall/Fates.java
 //SOURCES ../lib/crashtest/faults/eachcall/Gap.java
 //SOURCES ../lib/crashtest/faults/eachcall/HeldCalls.java
 //SOURCES ../lib/crashtest/faults/eachcall/LastingFailures.java
+//SOURCES ../lib/crashtest/faults/eachcall/LossDiagnosis.java
 //SOURCES ../lib/crashtest/faults/eachcall/PlannedTable.java
 //SOURCES ../lib/crashtest/faults/eachcall/Point.java
 //SOURCES ../lib/crashtest/faults/eachcall/PointLimit.java
@@ -214,6 +221,7 @@
 //SOURCES ../lib/crashtest/faults/eachcall/SingleFailures.java
 //SOURCES ../lib/crashtest/faults/eachcall/SingleRecords.java
 //SOURCES ../lib/crashtest/faults/eachcall/TableCheck.java
+//SOURCES ../lib/crashtest/faults/eachcall/TableProgress.java
 //SOURCES ../lib/crashtest/faults/eachcall/TableReader.java
 //SOURCES ../lib/crashtest/faults/eachcall/TableRun.java
 //SOURCES ../lib/crashtest/faults/eachcall/TestedCell.java
@@ -231,6 +239,7 @@
 //SOURCES ../lib/crashtest/history/Compare.java
 //SOURCES ../lib/crashtest/history/Entry.java
 //SOURCES ../lib/crashtest/history/EntryCodec.java
+//SOURCES ../lib/crashtest/history/Evidence.java
 //SOURCES ../lib/crashtest/history/Exemptions.java
 //SOURCES ../lib/crashtest/history/History.java
 //SOURCES ../lib/crashtest/history/HistoryFile.java
@@ -264,6 +273,7 @@
 //SOURCES ../lib/crashtest/report/CrashTestChart.java
 //SOURCES ../lib/crashtest/report/CrashTestModel.java
 //SOURCES ../lib/crashtest/report/CrashTestPage.java
+//SOURCES ../lib/crashtest/report/FindingTexts.java
 //SOURCES ../lib/crashtest/report/ResultBuilder.java
 //SOURCES ../lib/crashtest/report/ResultJson.java
 //SOURCES ../lib/crashtest/report/ResultTexts.java
@@ -271,6 +281,13 @@
 //SOURCES ../lib/crashtest/report/Svg.java
 //SOURCES ../lib/crashtest/report/Timeline.java
 //SOURCES ../lib/crashtest/run/Families.java
+//SOURCES ../lib/crashtest/stacks/ThreadState.java
+//SOURCES ../lib/crashtest/stacks/Wait.java
+//SOURCES ../lib/crashtest/stacks/Waiters.java
+//SOURCES ../lib/crashtest/story/Mechanism.java
+//SOURCES ../lib/crashtest/story/Narrator.java
+//SOURCES ../lib/crashtest/story/RecordLife.java
+//SOURCES ../lib/crashtest/story/Story.java
 //SOURCES ../lib/experiments/engine/OwnRoles.java
 //SOURCES ../lib/experiments/explore/FaultKind.java
 //SOURCES ../lib/experiments/scenario/Condition.java

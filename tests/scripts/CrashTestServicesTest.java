@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.CrashTestOutcome;
+import support.Repository;
 import support.SampleApp;
 
 /** Runs the faults on dependencies and on the input, each with a short scenario on one node. */
@@ -41,6 +43,11 @@ class CrashTestServicesTest {
 
     private static List<String> topicAnd(String... options) {
         return Stream.concat(Stream.of("--output", "out"), Stream.of(options)).toList();
+    }
+
+    private static int lineOfSampleApp(String text) throws IOException {
+        List<String> lines = Files.readAllLines(Repository.ROOT.resolve("tests/support/SampleApp.java"));
+        return lines.stream().map(String::strip).toList().indexOf(text) + 1;
     }
 
     @Test
@@ -76,7 +83,16 @@ class CrashTestServicesTest {
                     run.verdict().objects("crashPoints").stream()
                             .map(point -> point.text("target") + ": " + point.text("call") + " " + point.text("result"))
                             .toList());
-            assertTrue(run.text().contains("A temporary error at call 1 (api: GET /orders/*) loses"), run.text());
+            assertTrue(run.text().contains("lost by a temporary error at call 1 (api: GET /orders/*)."), run.text());
+            assertTrue(run.text().contains("here, in SampleApp.java:" + lineOfSampleApp(".openStream()")), run.text());
+            assertEquals(1, run.verdict().objects("stories").size(), run.text());
+            assertTrue(run.verdict()
+                    .objects("stories")
+                    .get(0)
+                    .list("log")
+                    .get(0)
+                    .toString()
+                    .startsWith("Dropped "));
         } finally {
             server.stop(0);
         }

@@ -45,6 +45,7 @@ class CrashTestUsageTest {
         --output out no-such-program -u | 'no-such-program' wasn't found
         -- sh | Specify where the application writes
         --output in -- sh | appears twice
+            --output out --create-topic out -- sh | appears twice
         --output out --seed 1 -- sh | Add --explore
         --output out --explore 1m --keep -- sh | Remove either --explore or --keep
         --explore 1m -- sh | Specify where the application writes
@@ -118,6 +119,16 @@ class CrashTestUsageTest {
         Path scenario = Files.writeString(directory.resolve("s.txt"), steps.replace(';', '\n'));
 
         assertRefused("--output out --scenario " + scenario + " -- sh", message);
+    }
+
+    /** A build that has lost its --input must not succeed without a test. */
+    @ParameterizedTest
+    @CsvSource({"--output, out", "--scenario, none", "--guarantee, exactly-once"})
+    void anOptionOfATestNeedsAnInput(String option, String value) {
+        TestCluster.Run run =
+                TestCluster.run(CrashTest::run, option, value, "--", "sh").exits(Cli.USAGE);
+
+        assertTrue(run.err().contains("Specify the application's input"), run.err());
     }
 
     @Test

@@ -209,7 +209,9 @@ class FrameworksTest {
             CrashTestOutcome run =
                     runOutboxExample(database, "calls", "--dual-write").exits(Cli.ANOMALY);
 
-            assertTrue(run.text().contains("(db: COMMIT) and call 3 (Kafka: write to invoices) loses"), run.text());
+            assertTrue(run.text().contains("lost by a crash before call 3 (Kafka: write to invoices)."), run.text());
+            assertTrue(run.text().contains("crashed here, in SpringBootOutbox.java:"), run.text());
+            assertEquals(1, run.verdict().list("causes").size(), run.text());
             assertTrue(
                     run.report().contains("class=\"sequence\"") && run.report().contains(">LOST<"));
             assertEquals(3, run.verdict().whole("lost"));

@@ -171,6 +171,8 @@ public final class SampleApp {
             process(records);
             producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
             producer.commitTransaction();
+        } else if (traits.contains("never-commits")) {
+            process(records);
         } else if (traits.contains("commits-first")) {
             consumer.commitSync();
             process(records);

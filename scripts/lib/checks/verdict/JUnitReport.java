@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
@@ -65,18 +66,22 @@ public final class JUnitReport {
     private final Map<TestCase, TestResult> results = new LinkedHashMap<>();
     private Callable<List<TestCase>> expectedTestCases = List::of;
 
-    /** Exits with a usage error if the file isn't writable, or if it exists and contains something other than XML. */
+    /** Creates the file's directory. Exits if the file isn't writable, or contains something other than XML. */
     public void requireUsable() throws IOException {
         if (file == null) {
             return;
         }
 
         Path directory = file.toAbsolutePath().getParent();
-        if (!Files.isDirectory(directory)) {
+        try {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
+            }
+        } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.USAGE,
-                    "Cannot write " + file + ", because the directory " + directory
-                            + " doesn't exist. Create it, or choose another file with --junit.");
+                    "Cannot create the directory of " + file + ": " + OwnFiles.reason(e)
+                            + ". Choose another file with --junit.");
         }
         if (!Files.isWritable(Files.exists(file) ? file : directory)) {
             throw new Cli.Exit(
@@ -252,9 +257,9 @@ public final class JUnitReport {
 
         if (result.status != Status.PASSED) {
             // Some CI servers show only the attribute, and others show only the element's text.
-            String message = Cli.printable(result.message);
+            String message = result.message.lines().map(Cli::printable).collect(Collectors.joining("\n"));
             out.writeStartElement(result.status.elementName());
-            out.writeAttribute("message", message);
+            out.writeAttribute("message", message.split("\n\n", 2)[0]);
             out.writeCharacters(message);
             out.writeEndElement();
         }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Entry.StallKind;
 import scripts.lib.crashtest.output.OutputRecorder;
@@ -42,11 +43,16 @@ public final class AppDrain {
 
     /** Waits until every instance works, and the application has committed a record that was fed after this call. */
     public void awaitCaughtUp() throws Exception {
-        if (progress.hasRequests) {
-            awaitAcceptedRequest();
-            return;
+        try (Hook wait = app.state().awaited.begin("the application to catch up with its input")) {
+            if (progress.hasRequests) {
+                awaitAcceptedRequest();
+            } else {
+                awaitNewCommit();
+            }
         }
+    }
 
+    private void awaitNewCommit() throws Exception {
         int end = progress.fed() + (app.feeder().willFeedMore() ? 1 : 0);
         Callable<Boolean> isCaughtUp = () -> !app.isStarting()
                 && (app.state().traffic.commitsOffsets() ? progress.committedPrefix() >= end : hasOutputFrom(end - 1));
@@ -93,9 +99,13 @@ public final class AppDrain {
     /** Stops the input, and waits until all of it has been handled and its output has been recorded. */
     public void drain() throws Exception {
         app.feeder().pause();
-        awaitHandled();
+        try (Hook wait = app.state().awaited.begin("the application to write or commit its remaining records")) {
+            awaitHandled();
+        }
         if (!isAllInOutput() || output.hasReadDeadLetters()) {
-            awaitIntermediateTopics();
+            try (Hook wait = app.state().awaited.begin("the application to read its own topics to their end")) {
+                awaitIntermediateTopics();
+            }
         }
 
         app.readOutput();
@@ -150,8 +160,19 @@ public final class AppDrain {
     private boolean isHandledUpTo(int end) throws Exception {
         if (progress.handledPrefix() < end) {
             app.pollOutput();
+            if (!app.state().traffic.commitsOffsets() && !progress.hasRequests) {
+                progress.giveUpOn(this::isPassedOver);
+            }
         }
         return progress.handledPrefix() >= end;
+    }
+
+    /** Without commits, only the place where a new process begins to read shows that it has skipped a record. */
+    private boolean isPassedOver(int index) {
+        return progress.inputs.has(index)
+                && app.state().instances.wanted().stream()
+                        .anyMatch(instance -> instance.hasStartedAfter(
+                                progress.inputs.partition(index), progress.inputs.offset(index)));
     }
 
     /** An application may skip the last records of a partition, and commit past them only when more arrive. */
@@ -200,6 +221,12 @@ public final class AppDrain {
 
     /** Waits until the output is complete, or hasn't changed for the given time. */
     private void awaitLateOutput(Duration grace) throws Exception {
+        try (Hook wait = app.state().awaited.begin("output that may still follow")) {
+            awaitQuietOutput(grace);
+        }
+    }
+
+    private void awaitQuietOutput(Duration grace) throws Exception {
         long deadlineNanos = app.nanoTime() + timeouts.patience().toNanos();
         long size;
         do {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -27,6 +28,7 @@ public final class InputProgress {
     public final boolean hasRequests;
 
     private final IntPredicate isCommitted;
+    private final Set<Integer> passedOver = ConcurrentHashMap.newKeySet();
 
     /** All records before these indexes are committed or handled, respectively. */
     private int committedPrefix;
@@ -87,7 +89,14 @@ public final class InputProgress {
     }
 
     public boolean isHandled(int index) {
-        return (!hasRequests && output.isSettled(index)) || isCommitted(index);
+        return (!hasRequests && output.isSettled(index)) || isCommitted(index) || passedOver.contains(index);
+    }
+
+    /** Gives up on the pending records that the application will never read, which the checks then count as lost. */
+    synchronized void giveUpOn(IntPredicate isPassedOver) {
+        IntStream.range(handledPrefix, inputs.count())
+                .filter(index -> !isHandled(index) && isPassedOver.test(index))
+                .forEach(passedOver::add);
     }
 
     /** Returns true if the record should reach the output, but hasn't yet. */

@@ -2,8 +2,10 @@ package scripts.lib.crashtest.app;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.crashtest.stacks.ThreadState;
 
 /** One instance of the application. It outlives its processes. */
 public interface Instance {
@@ -34,6 +36,9 @@ public interface Instance {
 
     /** Keeps the supervisor from restarting the instance. {@link #crash} must follow. */
     void markForCrash();
+
+    /** Returns nothing if the threads can't be dumped. The dump may end the process, so {@link #crash} must follow. */
+    List<ThreadState> dumpThreads() throws IOException, InterruptedException;
 
     /** Sends SIGKILL without any lock, so that a proxy's thread can call this. {@link #crash} must follow. */
     void killAtOnce();

@@ -20,7 +20,11 @@ public record RunPlan(
 
     /** @param outputDelay how long the output may follow its commit */
     public record Limits(
-            Duration timeout, Duration startupTimeout, Optional<Duration> maxStall, Duration outputDelay) {}
+            Duration timeout,
+            Duration startupTimeout,
+            Optional<Duration> maxStall,
+            Duration outputDelay,
+            boolean failsFast) {}
 
     /** @param registryProxy the name under which a fault can hit the schema registry */
     public record Servers(

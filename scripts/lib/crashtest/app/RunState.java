@@ -14,6 +14,7 @@ public final class RunState {
     public final InputSide input;
     public final AppTimeouts timeouts;
     public final StallExcuses excuses = new StallExcuses();
+    public final Awaited awaited = new Awaited();
 
     /** The ways to feed the application, and to follow its progress. */
     public record InputSide(InputFeeder feeder, InputTopics topics, InputProgress progress) {}

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.calls;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -28,6 +29,11 @@ public final class Calls implements Interceptor {
 
     public Server server(String name) {
         return servers.get(name);
+    }
+
+    /** The result is empty until the proxies have been started. */
+    public Optional<Server> findServer(String name) {
+        return Optional.ofNullable(servers.get(name));
     }
 
     public Hook intercept(Interceptor interceptor) {

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,16 +12,22 @@ import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Entry.WriteState;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.history.Period;
+import scripts.lib.crashtest.story.Mechanism;
+import scripts.lib.crashtest.story.Narrator;
+import scripts.lib.crashtest.story.RecordLife;
+import scripts.lib.crashtest.story.Story;
 
 /** Explains lost and duplicated IDs, but only as far as the recorded commits and acknowledgements prove it. */
-final class Causes {
+public final class Causes {
     private static final Set<WriteState> UNCONFIRMED =
             Set.of(WriteState.NOT_SENT, WriteState.UNACKNOWLEDGED, WriteState.REJECTED);
 
@@ -37,8 +44,16 @@ final class Causes {
     /** Finding these reads the whole history, so it waits until a record is missing. */
     private Optional<OffsetJumps> jumps = Optional.empty();
 
-    /** Consecutive offsets of one input partition. */
-    private record Range(TopicPartition partition, long first, long last) {
+    /**
+     * Consecutive offsets of one input partition.
+     *
+     * @param index is that of the first record
+     */
+    private record Range(int index, TopicPartition partition, long first, long last) {
+        Reason because(String text, Mechanism mechanism, Mechanism... alternatives) {
+            return new Reason(index, text, EnumSet.of(mechanism, alternatives));
+        }
+
         String offsets() {
             return first == last ? "offset " + first : "offsets " + first + " to " + last;
         }
@@ -50,6 +65,19 @@ final class Causes {
         @Override
         public String toString() {
             return offsets() + " of " + partition;
+        }
+    }
+
+    /** A sentence about some records, of which the first gets its story told. */
+    private record Reason(int index, String text, Set<Mechanism> mechanisms) {
+        Finding.Cause toCause(History history, Period period, String fate) {
+            Story story = new Story(
+                    index,
+                    period.title() + ": ID " + history.inputs.id(index) + " was " + fate + ".",
+                    "the row '" + period.title() + "'",
+                    Narrator.tell(new RecordLife(history, index)),
+                    new Story.Signature(mechanisms, Optional.empty()));
+            return new Finding.Cause(period.number, text, Optional.of(story));
         }
     }
 
@@ -103,15 +131,31 @@ final class Causes {
                 && copies.removalFromSink(index).isEmpty();
     }
 
-    static String explainPartial(History history, IdCopies copies, int index) {
+    static Finding.Cause explainPartial(History history, IdCopies copies, int index) {
         String topics = history.header.outputs().stream()
                 .filter(topic -> history.roles.of(topic) == OutputRoles.Role.DESTINATION)
                 .collect(Collectors.joining(" or "));
-        return "ID " + history.inputs.id(index)
+        String text = "ID " + history.inputs.id(index)
                 + (copies.inSink(index) > 0
-                        ? " is in the sink, but not in " + topics
-                        : " is in " + topics + ", but not in the sink")
-                + ". Store the event in the same transaction as the row, and publish it from there (an outbox).";
+                        ? " is in the sink, but not in " + topics + "."
+                        : " is in " + topics + ", but not in the sink.");
+        Set<Mechanism> mechanisms = Mechanism.withoutTrace();
+        mechanisms.add(Mechanism.IGNORED_REJECTION);
+        return new Reason(index, text, mechanisms).toCause(history, history.periodOfInput(index), "lost");
+    }
+
+    /** Returns true if the application fetches records from a dependency, as the poller of an outbox does. */
+    public static boolean hasPoller(History history) {
+        return history.all(Evidence.UsualCall.class).stream().anyMatch(Evidence.UsualCall::background);
+    }
+
+    /** If a record can wait in another server, a commit before its output may be intended. */
+    private boolean mayHandOver() {
+        boolean hasOtherServers = history.exemptions.mayHandOver()
+                || history.all(Entry.Connections.class).stream()
+                        .anyMatch(seen -> !seen.others().isEmpty());
+        return hasPoller(history)
+                || (hasOtherServers && !history.header.outputs().isEmpty());
     }
 
     List<Finding> explain(Differences differences) {
@@ -121,34 +165,59 @@ final class Causes {
                 continue;
             }
 
-            List<Optional<String>> texts =
-                    new ArrayList<>(explainLoss(period, differences.inputs(period.number, Differences.Kind.LOST)));
+            int[] lost = differences.inputs(period.number, Differences.Kind.LOST);
+            IntPredicate wasStored = index ->
+                    isLostByKafka(index) || copies.removalFromSink(index).isPresent() || copies.hasTombstone(index);
+            IntStream.of(lost)
+                    .filter(wasStored.negate().and(copies::isPartial))
+                    .limit(1)
+                    .forEach(index -> causes.add(explainPartial(history, copies, index)));
+
+            int[] missing = IntStream.of(lost)
+                    .filter(wasStored.or(copies::isPartial).negate())
+                    .toArray();
+            Stream.concat(
+                            explainVanished(lost),
+                            history.hasHttpInput()
+                                    ? Stream.of(explainRequests(missing))
+                                    : explainRecords(period, missing))
+                    .flatMap(Optional::stream)
+                    .forEach(reason -> causes.add(reason.toCause(history, period, "lost")));
             if (history.header.guarantee().forbidsDuplicates()) {
-                texts.add(explainDuplicates(period, differences.inputs(period.number, Differences.Kind.DUPLICATED)));
+                explainDuplicates(period, differences.inputs(period.number, Differences.Kind.DUPLICATED))
+                        .ifPresent(reason -> causes.add(reason.toCause(history, period, "repeated")));
             }
-            texts.forEach(text -> text.ifPresent(cause -> causes.add(new Finding.Cause(period.number, cause))));
         }
         return causes;
     }
 
-    private List<Optional<String>> explainLoss(Period period, int[] lost) {
+    private Stream<Optional<Reason>> explainVanished(int[] lost) {
         IntPredicate byKafka = this::isLostByKafka;
-        IntPredicate removed = index -> copies.removalFromSink(index).isPresent();
-        IntPredicate tombstoned = copies::hasTombstone;
+        return Stream.of(
+                firstRange(lost, byKafka)
+                        .map(range -> range.because(
+                                "Kafka acknowledged the output for " + range + ", and later lost it. The"
+                                        + " application's code isn't the cause.",
+                                Mechanism.LOST_BY_KAFKA)),
+                firstRange(
+                                lost,
+                                byKafka.negate()
+                                        .and(index ->
+                                                copies.removalFromSink(index).isPresent()))
+                        .map(range -> range.because(
+                                "The sink contained " + range + ", but the output command no longer prints "
+                                        + range.pronoun() + ".",
+                                Mechanism.REMOVED_FROM_SINK)),
+                firstRange(lost, byKafka.negate().and(copies::hasTombstone))
+                        .map(range -> range.because(
+                                "The application wrote only a tombstone for " + range + ", which it never did"
+                                        + " without a fault.",
+                                Mechanism.TOMBSTONE)));
+    }
+
+    private Stream<Optional<Reason>> explainRecords(Period period, int[] missing) {
         Map<String, Long> committed =
                 history.last(Entry.PeriodEnd.class).orElseThrow().committed();
-        IntPredicate unexplained = byKafka.or(removed).or(tombstoned).negate();
-        Optional<String> partial = IntStream.of(lost)
-                .filter(unexplained.and(copies::isPartial))
-                .mapToObj(index -> explainPartial(history, copies, index))
-                .findFirst();
-        int[] missing = IntStream.of(lost)
-                .filter(unexplained.and(index -> !copies.isPartial(index)))
-                .toArray();
-        if (history.hasHttpInput()) {
-            return List.of(partial, explainRequests(missing));
-        }
-
         List<Entry.FirstFetch> fetches = history.all(Entry.FirstFetch.class);
         IntPredicate neverFetched = index -> firstFetch(fetches, index)
                 .filter(first -> first.offset() > inputs.offset(index))
@@ -160,25 +229,23 @@ final class Causes {
                 .filter(neverFetched.or(passedOver).or(diversions::containsKey).negate())
                 .filter(index -> inputs.isCommitted(index, committed))
                 .toArray();
+        IntPredicate isBehindRestart = index -> !inputs.isCommitted(index, committed)
+                && fetchAfterRestart(period, index)
+                        .filter(fetch -> fetch.offset() > inputs.offset(index))
+                        .isPresent();
 
-        return List.of(
-                partial,
-                firstRange(lost, byKafka)
-                        .map(range -> "Kafka acknowledged the output for " + range + ", and later lost it. The"
-                                + " application's code isn't the cause."),
-                firstRange(lost, removed.and(byKafka.negate()))
-                        .map(range -> "The sink contained " + range + ", but the output command no longer prints "
-                                + range.pronoun() + ". Check whether a restart empties the sink."),
-                firstRange(lost, tombstoned.and(byKafka.negate()))
-                        .map(range -> "The application wrote only a tombstone for " + range + ", which it never did"
-                                + " without a fault."),
+        return Stream.of(
                 firstRange(missing, neverFetched)
-                        .map(range -> "The application never fetched " + range + ", because it started at a later"
-                                + " offset. Use auto.offset.reset=earliest."),
-                firstRange(missing, passedOver.and(neverFetched.negate()))
-                        .map(range -> "After a restart, the application didn't fetch " + range + ", although its group"
-                                + " hadn't committed " + range.pronoun() + ". Make it resume from its committed"
-                                + " offsets."),
+                        .map(range -> range.because(
+                                "The application never fetched " + range + ", because it started at a later"
+                                        + " offset. Use auto.offset.reset=earliest.",
+                                Mechanism.NEVER_DELIVERED)),
+                firstRange(missing, passedOver.or(isBehindRestart).and(neverFetched.negate()))
+                        .map(range -> range.because(
+                                "After a restart, the application didn't fetch " + range + ", although its group"
+                                        + " hadn't committed " + range.pronoun()
+                                        + ". Make it resume from its committed offsets.",
+                                Mechanism.NOT_DELIVERED_AGAIN)),
                 IntStream.of(missing)
                         .filter(diversions::containsKey)
                         .mapToObj(this::explainDiversion)
@@ -192,13 +259,20 @@ final class Causes {
                 .findFirst();
     }
 
-    private String explainDiversion(int index) {
-        String topic = diversions.get(index);
-        String write = "The application wrote the record with the ID " + inputs.id(index) + " to " + topic;
+    private Reason explainDiversion(int index) {
+        return new Reason(
+                index,
+                "The application wrote the record with the ID " + inputs.id(index) + " to "
+                        + describeDiversion(history, diversions.get(index)),
+                Set.of(Mechanism.DIVERTED));
+    }
+
+    /** Returns the end of a sentence, which begins with the topic. */
+    public static String describeDiversion(History history, String topic) {
         return history.roles.isRead(topic)
-                ? write + ", which it also reads. From there, the record never reached " + history.roles.describeEnds()
+                ? topic + ", which it also reads. From there, the record never reached " + history.roles.describeEnds()
                         + "."
-                : write + ", and not to its output. If that is intended, add --output " + topic + ".";
+                : topic + ", and not to its output. If that is intended, add --output " + topic + ".";
     }
 
     /** Returns where the application began to read a record's partition after the period's latest crash. */
@@ -214,54 +288,92 @@ final class Causes {
         return firstFetch(afterRestart, index);
     }
 
-    private Optional<String> explainRequests(int[] lost) {
+    private Optional<Reason> explainRequests(int[] lost) {
         return IntStream.of(lost).boxed().max(Comparator.comparing(this::state)).map(index -> {
+            Range request = new Range(index, inputs.partition(index), 0, 0);
             String accepted = "The application accepted the request with the ID " + inputs.id(index);
-            return accepted
-                    + switch (state(index)) {
-                        case REJECTED ->
-                            ", although Kafka rejected its output. Check the result of the write before you respond.";
-                        case SENT_WITHOUT_ACKS, ACKNOWLEDGED_BY_LEADER ->
-                            ", but wrote its output without acks=all. Use acks=all.";
-                        case ACKNOWLEDGED_IN_TRANSACTION -> ", but never committed the transaction with its output.";
-                        case UNACKNOWLEDGED ->
-                            " before Kafka had acknowledged its output. Wait for the write before you respond.";
-                        case NOT_SENT, ACKNOWLEDGED ->
-                            ", but no output for it was stored. Store the record before you respond.";
-                    };
+            return switch (state(index)) {
+                case REJECTED ->
+                    explainRejection(
+                            request,
+                            accepted + ", although Kafka rejected its output.",
+                            "Check the result of the write before you respond.");
+                case SENT_WITHOUT_ACKS, ACKNOWLEDGED_BY_LEADER ->
+                    request.because(
+                            accepted + ", but wrote its output without acks=all. Use acks=all.", Mechanism.WEAK_ACKS);
+                case ACKNOWLEDGED_IN_TRANSACTION ->
+                    request.because(
+                            accepted + ", but never committed the transaction with its output.",
+                            Mechanism.UNCOMMITTED_TRANSACTION);
+                case UNACKNOWLEDGED ->
+                    explainEarlyPromise(
+                            request,
+                            accepted + " before Kafka had acknowledged its output.",
+                            "Wait for the write before you respond.");
+                case NOT_SENT, ACKNOWLEDGED ->
+                    new Reason(index, accepted + ", but no output for it appeared.", Mechanism.withoutTrace());
+            };
         });
     }
 
-    private Optional<String> explainWrites(Period period, int[] lost) {
+    private Reason explainRejection(Range range, String fact, String advice) {
+        return mayHandOver()
+                ? range.because(
+                        fact,
+                        Mechanism.IGNORED_REJECTION,
+                        Mechanism.SKIPPED_REPETITION,
+                        Mechanism.LEFT_IN_BACKGROUND,
+                        Mechanism.HALF_DONE)
+                : range.because(fact + " " + advice, Mechanism.IGNORED_REJECTION);
+    }
+
+    private Reason explainEarlyPromise(Range range, String fact, String advice) {
+        return mayHandOver()
+                ? range.because(
+                        fact, Mechanism.EARLY_COMMIT, Mechanism.LEFT_IN_BACKGROUND, Mechanism.SKIPPED_REPETITION)
+                : range.because(fact + " " + advice, Mechanism.EARLY_COMMIT);
+    }
+
+    private Optional<Reason> explainWrites(Period period, int[] lost) {
         // Records that the application hadn't sent yet share their cause with those that it had.
         WriteState furthest = IntStream.of(lost)
                 .mapToObj(this::state)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         Range range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
+
         return switch (furthest) {
             case NOT_SENT, UNACKNOWLEDGED ->
                 explainEarlyCommit(period, lost)
                         .or(() -> explainSkipAfterRestart(period, lost))
-                        .or(() -> explainMissingWrite(period, furthest, range));
+                        .or(() -> Optional.of(explainMissingWrite(period, furthest, range)));
             case REJECTED ->
-                Optional.of("Kafka rejected the output for " + range + ", but the application committed past it."
-                        + " Check the result of each write, and retry it or stop before you commit.");
+                Optional.of(explainRejection(
+                        range,
+                        "Kafka rejected the output for " + range + ", but the application committed past it.",
+                        "Check the result of each write, and retry it or stop before you commit."));
             case SENT_WITHOUT_ACKS ->
-                Optional.of("The application sent the output for " + range + " with acks=0, so it can't know whether"
-                        + " Kafka stored it. Use acks=all, and wait for the writes before you commit.");
+                Optional.of(range.because(
+                        "The application sent the output for " + range + " with acks=0, so it can't know whether"
+                                + " Kafka stored it. Use acks=all, and wait for the writes before you commit.",
+                        Mechanism.WEAK_ACKS));
             case ACKNOWLEDGED_IN_TRANSACTION ->
-                Optional.of("The application wrote the output for " + range + " in a transaction that it never"
-                        + " committed, but it committed past the input. Commit the offsets in the same transaction, and"
-                        + " seek back after an abort.");
+                Optional.of(range.because(
+                        "The application wrote the output for " + range + " in a transaction that it never committed,"
+                                + " but it committed past the input. Commit"
+                                + " the offsets in the same transaction, and"
+                                + " seek back after an abort.",
+                        Mechanism.UNCOMMITTED_TRANSACTION));
             case ACKNOWLEDGED_BY_LEADER ->
-                Optional.of("Only the leader acknowledged the output for " + range
-                        + ", because the application uses acks=1. Use acks=all.");
+                Optional.of(range.because(
+                        "Only the leader acknowledged the output for " + range
+                                + ", because the application uses acks=1. Use acks=all.",
+                        Mechanism.WEAK_ACKS));
             case ACKNOWLEDGED -> Optional.empty();
         };
     }
 
-    private Optional<String> explainEarlyCommit(Period period, int[] lost) {
+    private Optional<Reason> explainEarlyCommit(Period period, int[] lost) {
         for (Entry.Crash crash : period.all(Entry.Crash.class)) {
             Optional<Range> committed = firstRange(lost, index -> inputs.isCommitted(index, crash.committed()));
 
@@ -273,21 +385,24 @@ final class Causes {
                 String work = history.header.sink()
                         ? " before it had stored " + range.offsets()
                         : " before Kafka had acknowledged the output for " + range.offsets();
-                return Optional.of(commit + work + ". " + adviseOnEarlyCommit());
+                String advice = history.header.sink()
+                        ? "Store the records before you commit."
+                        : "Wait for the writes before you commit.";
+                return Optional.of(explainEarlyPromise(
+                        range, commit + work + ".", adviseOnCommitTimer(history).orElse(advice)));
             }
         }
         return Optional.empty();
     }
 
-    private String adviseOnEarlyCommit() {
-        String manual = history.header.sink()
-                ? "Store the records before you commit."
-                : "Wait for the writes before you commit.";
+    /** Returns the advice for an early commit, if the application commits on a timer. */
+    public static Optional<String> adviseOnCommitTimer(History history) {
         return CommitTimer.find(history)
+                .filter(interval -> !history.hasHttpInput())
                 .map(interval -> "It commits automatically, about every " + Math.round(interval.toMillis() / 1e3)
                         + " s, and those commits include unfinished records. Turn them off (enable.auto.commit=false),"
-                        + " or let them cover only the records whose work is done.")
-                .orElse(manual);
+                        + " or let them cover only the records whose work is done. docs/results/frameworks.md lists"
+                        + " safe settings for common frameworks.");
     }
 
     private boolean wasInterruptedEarlier(Period period, Entry.Crash crash, int[] lost) {
@@ -299,21 +414,20 @@ final class Causes {
     }
 
     /** This needs a record that was pending at the latest crash, because any later crash could explain it too. */
-    private Optional<String> explainSkipAfterRestart(Period period, int[] lost) {
-        String advice = period.faults().stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY)
-                ? "Check whether it skips a record if a call to a dependency fails, or marks one as done too early."
-                : "Check whether it marks a record as done before the work is stored.";
+    private Optional<Reason> explainSkipAfterRestart(Period period, int[] lost) {
         Optional<Entry.Crash> crash = period.all(Entry.Crash.class).stream().reduce((first, second) -> second);
         IntPredicate isSkipped =
                 index -> crash.isPresent() && isPending(index, crash.get()) && state(index) == WriteState.NOT_SENT;
+
         return firstRange(lost, isSkipped).map(range -> {
-            int first = IntStream.of(lost).filter(isSkipped).findFirst().orElseThrow();
-            boolean wasFetched = fetchAfterRestart(period, first)
-                    .filter(fetch -> fetch.offset() <= inputs.offset(first))
+            boolean wasFetched = fetchAfterRestart(period, range.index)
+                    .filter(fetch -> fetch.offset() <= range.first)
                     .isPresent();
-            return "The application hadn't committed " + range + " when it crashed. After the restart, it "
+            String text = "The application hadn't committed " + range + " when it crashed. After the restart, it "
                     + (wasFetched ? "fetched " + range.pronoun() + " again, and " : "") + "committed past "
-                    + range.pronoun() + " without producing any output. " + advice;
+                    + range.pronoun() + " without producing any output.";
+            return range.because(
+                    text, Mechanism.SKIPPED_REPETITION, Mechanism.IGNORED_FAILURE, Mechanism.LEFT_IN_BACKGROUND);
         });
     }
 
@@ -321,42 +435,44 @@ final class Causes {
         return index < crash.inputs() && !inputs.isCommitted(index, crash.committed());
     }
 
-    /**
-     * The proxy doesn't see what a database stores, so a sink is explained only if its fault leaves no other reason.
-     */
-    private Optional<String> explainMissingWrite(Period period, WriteState state, Range range) {
-        boolean hasOnlyDependencyFaults = period.hasFault()
-                && period.faults().stream().allMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY);
-        if (hasOnlyDependencyFaults && state == WriteState.NOT_SENT) {
-            return Optional.of("The application committed past " + range + ", although there is no output for "
-                    + range.pronoun() + ". If a call to a dependency fails, retry it or stop before you commit.");
-        }
+    /** Only the table of calls records what a dependency has stored, so these losses get no advice. */
+    private Reason explainMissingWrite(Period period, WriteState state, Range range) {
+        String commit = "The application committed past " + range;
         Optional<String> known = history.exemptions.explanationOfSkips(period.number);
         if (known.isPresent() && state == WriteState.NOT_SENT) {
-            return Optional.of("The application committed past " + range + " without any output, " + known.get());
+            return range.because(commit + " without any output, " + known.get(), Mechanism.DROPPED_BATCH);
         }
-        if (history.header.sink()) {
-            return Optional.empty();
-        }
-        return Optional.of("The application committed past " + range
-                + (state == WriteState.NOT_SENT
-                        ? " without sending any output for " + range.pronoun() + "."
-                        : ", although Kafka never acknowledged the output for " + range.pronoun() + "."));
+
+        String missing = history.header.sink() ? " without storing " : " without sending any output for ";
+        return new Reason(
+                range.index,
+                commit
+                        + (state == WriteState.NOT_SENT
+                                ? missing
+                                : ", although Kafka never acknowledged the output for ")
+                        + range.pronoun() + ".",
+                Mechanism.withoutTrace());
     }
 
     /** An eviction repeats records too, and {@link RestartCheck} explains that. */
-    private Optional<String> explainDuplicates(Period period, int[] duplicated) {
+    private Optional<Reason> explainDuplicates(Period period, int[] duplicated) {
         if (!period.all(Entry.Eviction.class).isEmpty()) {
             return Optional.empty();
         }
 
-        String remedy = history.header.sink()
-                ? "Make the write idempotent, for example with a unique key."
-                : "Commit the offsets in the same transaction as the output.";
+        String advice = history.header.sink() || !hasPoller(history) ? " " + adviseOnDuplicates(history) : "";
         List<Entry.Crash> crashes = period.all(Entry.Crash.class);
         return firstRange(duplicated, index -> crashes.stream().anyMatch(crash -> isPending(index, crash)))
-                .map(range -> "The application hadn't committed " + range + " when it crashed, so Kafka delivered "
-                        + range.pronoun() + " again after the restart. " + remedy);
+                .map(range -> range.because(
+                        "The application hadn't committed " + range + " when it crashed, so Kafka delivered "
+                                + range.pronoun() + " again after the restart." + advice,
+                        Mechanism.REPEATED_WORK));
+    }
+
+    public static String adviseOnDuplicates(History history) {
+        return history.header.sink()
+                ? "Make the write idempotent, for example with a unique key."
+                : "Commit the offsets in the same transaction as the output.";
     }
 
     /** @param indexes must be sorted */
@@ -376,6 +492,6 @@ final class Causes {
                 last++;
             }
         }
-        return Optional.of(new Range(partition, inputs.offset(selected[0]), last));
+        return Optional.of(new Range(selected[0], partition, inputs.offset(selected[0]), last));
     }
 }

@@ -81,7 +81,8 @@ final class CoverageCheck implements HistoryCheck {
 
         if (history.last(Entry.StartsAtLatest.class).isPresent()) {
             notes.add("Warning: The application uses auto.offset.reset=latest. It skips the records that arrive before"
-                    + " its first start, and the first records of a new partition. Use earliest instead.");
+                + " its first start, or during a restart with a new group, and the first records of a new partition."
+                + " Use earliest instead.");
         }
 
         boolean hitApp = history.all(Entry.Instance.class).stream()

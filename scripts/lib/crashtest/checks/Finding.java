@@ -1,7 +1,9 @@
 package scripts.lib.crashtest.checks;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import scripts.lib.crashtest.story.Story;
 
 /** Something that a check has found. Texts may contain parts of records, and aren't escaped. */
 public interface Finding {
@@ -19,7 +21,17 @@ public interface Finding {
     record Counts(Differences differences, String subject) implements Finding {}
 
     /** Explains a failure in a period, as far as the evidence proves it. */
-    record Cause(int period, String text) implements Finding {}
+    record Cause(int period, String text, Optional<Story> story) implements Finding {
+        public Cause(int period, String text) {
+            this(period, text, Optional.empty());
+        }
+    }
+
+    /** A sign of why the application didn't work. It is shown if the run is incomplete or has stalled. */
+    record Clue(String text) implements Finding {}
+
+    /** A possible reason for a loss. It is shown only if no story proves another one. */
+    record Guess(String text) implements Finding {}
 
     /** A step that repeats a failure more precisely than the period's own step does. The first one counts. */
     record RepeatStep(int period, String step) implements Finding {}

@@ -43,7 +43,9 @@ final class IdCheck implements HistoryCheck {
         private long lostByKafka;
         private long vanishedFromSink;
         private long unverifiable;
-        private boolean mayBeLate;
+
+        /** The last missing record whose output the application may not have sent yet. */
+        private OptionalInt lastUnexplained = OptionalInt.empty();
 
         Comparison(History history) {
             this.history = history;
@@ -70,7 +72,11 @@ final class IdCheck implements HistoryCheck {
                     .forEach(this::addDuplicates);
 
             Optional<String> misfit = explainMisfit();
+            boolean mayBeLate = lastUnexplained.stream()
+                    .anyMatch(index ->
+                            history.periodOfInput(index).number == 0 || LateOutput.isPossible(history, copies, index));
             boolean mayBeMirroredLate = history.header.sink()
+                    && differences.total(Differences.Kind.LOST) == 0
                     && !history.isMirrored()
                     && history.roles.outputs(OutputRoles.Role.DESTINATION).size() > 1;
             if ((mayBeLate || mayBeMirroredLate) && !hasOnlyUnidentifiedOutput()) {
@@ -111,7 +117,9 @@ final class IdCheck implements HistoryCheck {
             } else if (period == 0) {
                 neverSeenWithoutFault++;
             }
-            mayBeLate |= !causes.isLostByKafka(index) && causes.mayBeLate(index);
+            if (!causes.isLostByKafka(index) && causes.mayBeLate(index)) {
+                lastUnexplained = OptionalInt.of(index);
+            }
             differences.addInput(Differences.Kind.LOST, period, index, history.inputs.id(index));
         }
 
@@ -177,10 +185,6 @@ final class IdCheck implements HistoryCheck {
 
             if (differences.total(Differences.Kind.LOST) > 0) {
                 findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
-                if (lostByKafka == 0 && !history.hasHttpInput()) {
-                    findings.add(
-                            new Finding.Note("docs/results/frameworks.md lists safe settings for common frameworks."));
-                }
             }
             if (neverSeenWithoutFault > 0) {
                 history.last(Entry.Hint.class).ifPresent(hint -> findings.add(new Finding.Note(hint.text())));

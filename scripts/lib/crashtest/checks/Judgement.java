@@ -25,15 +25,8 @@ public final class Judgement {
             all.addAll(List.of(new RequestCheck(), new IdCheck(), new ReferenceCheck(), new OrderCheck()));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck()));
-            all.addAll(faultChecks());
-            all.add(new CoverageCheck());
-            return all;
-        }
-
-        /** Only these apply after Ctrl-C, which must end a run at once, without a comparison of the output. */
-        private List<HistoryCheck> faultChecks() {
-            List<HistoryCheck> all = new ArrayList<>(remarks);
-            all.add(new FaultCheck());
+            all.addAll(remarks);
+            all.addAll(List.of(new FaultCheck(), new CoverageCheck(), new SymptomCheck()));
             return all;
         }
     }
@@ -49,7 +42,7 @@ public final class Judgement {
     private final List<Finding> findings = new ArrayList<>();
 
     public Judgement(History history, FamilyChecks families) {
-        this(history, isInterrupted(history) ? families.faultChecks() : families.withGeneralChecks());
+        this(history, families.withGeneralChecks());
         if (result() == Verdict.Result.PASS) {
             findings.addAll(0, BLIND_SPOTS.check(history));
         }
@@ -94,9 +87,15 @@ public final class Judgement {
         return findings.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    /** Returns the causes of the failures, with the most precise one first. */
+    public List<Explanation> explanations() {
+        return Explanation.group(history, all(Finding.Cause.class));
+    }
+
+    /** A run that is still going on, or was interrupted, is judged by the periods that have ended. */
     public Verdict.Result result() {
         return new VerdictRule()
-                .failIf(!all(Finding.Failure.class).isEmpty())
+                .failIf(!all(Finding.Failure.class).isEmpty() && !isInterrupted(history))
                 .doubtIf(doubt().isPresent())
                 .result();
     }

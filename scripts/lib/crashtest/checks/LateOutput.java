@@ -1,6 +1,8 @@
 package scripts.lib.crashtest.checks;
 
 import java.math.BigDecimal;
+import java.util.List;
+import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 
@@ -12,10 +14,20 @@ final class LateOutput {
     private LateOutput() {}
 
     static Finding hint(History history) {
-        return new Finding.Note(sentence(history));
+        return new Finding.Guess(sentence(history));
     }
 
-    static String sentence(History history) {
+    /** A later record's output shows that the application has had the time for this one. */
+    static boolean isPossible(History history, IdCopies copies, int missingInput) {
+        return IntStream.range(missingInput + 1, history.drainedInputs()).noneMatch(index -> copies.copies(index) > 0);
+    }
+
+    /** Without IDs, only the output that is missing from the last period can be late. */
+    static List<Finding> hintForLastPeriod(History history, Differences differences, Differences.Kind kind) {
+        return differences.count(history.periods().size() - 1, kind) > 0 ? List.of(hint(history)) : List.of();
+    }
+
+    private static String sentence(History history) {
         long delayMs =
                 history.last(Entry.Feed.class).map(Entry.Feed::outputDelayMs).orElse(FORMER_DELAY_MS);
         return "If output can follow its " + (history.hasHttpInput() ? "response" : "commit") + " by more than "

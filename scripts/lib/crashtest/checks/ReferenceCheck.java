@@ -121,7 +121,7 @@ public final class ReferenceCheck implements HistoryCheck {
             findings.add(new Finding.Failure(
                     "The output lacks " + Quantity.of(lost) + " of the " + expected + ".",
                     differences.periods(Differences.Kind.LOST)));
-            findings.add(LateOutput.hint(history));
+            findings.addAll(LateOutput.hintForLastPeriod(history, differences, Differences.Kind.LOST));
         }
         long wrong = differences.total(Differences.Kind.WRONG);
         if (wrong > 0) {
@@ -182,7 +182,7 @@ public final class ReferenceCheck implements HistoryCheck {
                     Quantity.of(wrong) + " of " + Quantity.of(Math.max(differences.expected, wrong))
                             + " keys ended with another value than in a run without faults.",
                     differences.periods(Differences.Kind.WRONG)));
-            findings.add(LateOutput.hint(history));
+            findings.addAll(LateOutput.hintForLastPeriod(history, differences, Differences.Kind.WRONG));
         }
         return findings;
     }

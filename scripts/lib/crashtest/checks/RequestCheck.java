@@ -111,11 +111,15 @@ public final class RequestCheck implements HistoryCheck {
                         + Quantity.of(partial.length, "request") + " that got no response.",
                 countsByPeriod.keySet()));
         findings.add(new Finding.Field("partial", partial.length));
-        findings.add(new Finding.Cause(
-                history.periodOfInput(partial[0]).number, Causes.explainPartial(history, copies, partial[0])));
+        IntStream.of(partial)
+                .filter(index -> !history.exemptions.areLossesExplained(history.periodOfInput(index).number))
+                .limit(1)
+                .forEach(index -> findings.add(Causes.explainPartial(history, copies, index)));
         countsByPeriod.forEach((period, count) ->
                 findings.add(new Finding.RowNote(period, Quantity.of(count) + " in one output only")));
-        findings.add(LateOutput.hint(history));
+        if (LateOutput.isPossible(history, copies, partial[partial.length - 1])) {
+            findings.add(LateOutput.hint(history));
+        }
         return findings;
     }
 

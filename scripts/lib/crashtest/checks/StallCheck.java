@@ -3,6 +3,7 @@ package scripts.lib.crashtest.checks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.EventFields;
@@ -128,8 +129,7 @@ public final class StallCheck implements HistoryCheck {
             return Optional.of("Its requests got no response even without a fault. Check --input-url.");
         }
 
-        boolean hasHandledAny = stall.unhandled() < history.inputs.count();
-        if (!hasHandledAny && stall.kind() != StallKind.WAITS_FOR_INPUT) {
+        if (!hasHandledAny(history) && stall.kind() != StallKind.WAITS_FOR_INPUT) {
             return Optional.of(
                     history.header.compare() == Compare.IDS
                             ? "It never handled a record. Check --output, and whether it accepts the input"
@@ -147,6 +147,18 @@ public final class StallCheck implements HistoryCheck {
                 .filter(index -> inputs.partition(stall.input()).equals(inputs.partition(index)))
                 .anyMatch(index -> copies.copies(index) > 0);
         return isOvertaken ? Optional.of("It may filter records without committing them.") : Optional.empty();
+    }
+
+    private static boolean hasHandledAny(History history) {
+        Set<Class<?>> signs = history.header.compare() == Compare.IDS
+                ? Set.of(Entry.Commit.class, Entry.Output.class, Entry.SinkChange.class)
+                : Set.of(Entry.Commit.class);
+        AtomicBoolean isFound = new AtomicBoolean();
+        history.replay((entry, period) -> isFound.compareAndSet(
+                false,
+                signs.contains(entry.getClass())
+                        && !(entry instanceof Entry.Output output && output.input() == Entry.NO_INPUT)));
+        return isFound.get();
     }
 
     private static String explain(Entry.Stall stall) {

@@ -3,6 +3,7 @@ package scripts.lib.crashtest.faults;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import scripts.lib.crashtest.app.AppDrain;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.Instance;
@@ -13,6 +14,7 @@ import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.app.Traffic;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
 
 /** What a fault sees of a run. */
 public record Stage(
@@ -22,8 +24,15 @@ public record Stage(
         Calls calls,
         Traffic traffic,
         StageClock clock,
-        Consumer<Entry> history) {
-    public static Stage of(RunningApp app, AppDrain drain, InputPacing pacing) {
+        Journal journal) {
+    /**
+     * Lets a fault write and read the history.
+     *
+     * @param messages shows a line of progress to the user
+     */
+    public record Journal(Consumer<Entry> entries, Supplier<History> history, Consumer<String> messages) {}
+
+    public static Stage of(RunningApp app, AppDrain drain, InputPacing pacing, Consumer<String> messages) {
         RunState state = app.state();
         return new Stage(
                 state.plan,
@@ -32,11 +41,11 @@ public record Stage(
                 state.calls,
                 state.traffic,
                 new StageClock(app),
-                app::record);
+                new Journal(app::record, app::history, messages));
     }
 
     public void record(Entry entry) {
-        history.accept(entry);
+        journal.entries.accept(entry);
     }
 
     public void note(String sentence) {

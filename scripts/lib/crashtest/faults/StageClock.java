@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.AppWaits;
+import scripts.lib.crashtest.app.Awaited;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.app.StallExcuses;
 import scripts.lib.crashtest.app.Stalled;
@@ -26,6 +27,10 @@ public final class StageClock {
 
     public AppTimeouts timeouts() {
         return app.state().timeouts;
+    }
+
+    public Awaited awaited() {
+        return app.state().awaited;
     }
 
     public StallExcuses excuses() {

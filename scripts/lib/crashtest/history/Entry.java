@@ -275,7 +275,7 @@ public interface Entry {
 
     /**
      * @param problem why the run was aborted, unless other entries show that
-     * @param log the end of the application's output, under a heading
+     * @param log the application's errors or the end of its output, under headings
      */
     @Op("end")
     record End(Ending ending, int inputs, Optional<String> problem, List<String> log) implements Entry {}

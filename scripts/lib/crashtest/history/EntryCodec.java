@@ -26,10 +26,13 @@ public final class EntryCodec {
     private final Map<Class<?>, Layout> byClass = new HashMap<>();
     private final Map<String, Layout> byOp = new HashMap<>();
 
-    /** @param furtherKinds the kinds of entries that {@link Entry} doesn't declare itself */
+    /** @param furtherKinds the kinds of entries that neither {@link Entry} nor {@link Evidence} declares */
     public EntryCodec(List<Class<? extends Entry>> furtherKinds) {
         Stream.<Class<?>>concat(
-                        Stream.of(Entry.class.getDeclaredClasses()).filter(Class::isRecord), furtherKinds.stream())
+                        Stream.of(Entry.class, Evidence.class)
+                                .flatMap(outer -> Stream.of(outer.getDeclaredClasses()))
+                                .filter(Class::isRecord),
+                        furtherKinds.stream())
                 .forEach(this::add);
     }
 

@@ -14,6 +14,7 @@ public final class Exemptions {
     private final BitSet mayBeDeadLetters = new BitSet();
     private final BitSet explainedPeriods = new BitSet();
     private final Map<Integer, String> skipExplanations = new HashMap<>();
+    private boolean mayHandOver;
 
     /** The input record may have any output, in any order, or none. */
     public void leaveUnchecked(int input) {
@@ -42,6 +43,15 @@ public final class Exemptions {
     /** @param text continues a sentence which says that the application committed records without any output */
     public void explainSkips(int period, String text) {
         skipExplanations.put(period, text);
+    }
+
+    /** The application can keep a record in another server, from which it may finish the work after its commit. */
+    public void allowHandover() {
+        mayHandOver = true;
+    }
+
+    public boolean mayHandOver() {
+        return mayHandOver;
     }
 
     public boolean isUnchecked(int input) {

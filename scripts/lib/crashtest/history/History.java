@@ -80,6 +80,7 @@ public final class History {
         if (entry instanceof Entry.Output
                 || entry instanceof Entry.SinkChange
                 || entry instanceof Entry.Write
+                || entry instanceof Evidence.Delivery
                 || entry instanceof Entry.Commit) {
             return;
         }
@@ -96,7 +97,7 @@ public final class History {
         }
     }
 
-    /** Returns the entries of one kind, which must not be an input, an output, a sink's change, a write or a commit. */
+    /** Returns the entries of one kind, except for those that come with each record, such as its output. */
     public <T extends Entry> List<T> all(Class<T> kind) {
         return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

@@ -31,6 +31,11 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     private final Path file;
     private final Writer out;
     private final EntryCodec codec;
+
+    /** A run judges its history after each fault, so the entries also stay in memory while there is plenty of room. */
+    private Optional<List<Entry>> kept = Optional.of(new ArrayList<>());
+
+    private long writtenCharacters;
     private IOException failure;
     private boolean isClosed;
 
@@ -46,7 +51,11 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     public synchronized void accept(Entry entry) {
         try {
             if (!isClosed && failure == null) {
-                out.write(codec.encode(entry) + "\n");
+                String line = codec.encode(entry) + "\n";
+                out.write(line);
+                writtenCharacters += line.length();
+                kept = kept.filter(entries -> fitsIntoMemory(writtenCharacters));
+                kept.ifPresent(entries -> entries.add(entry));
             }
         } catch (IOException e) {
             failure = e;
@@ -71,11 +80,16 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     /** Returns what has been written so far, together with the histories of the finished reference runs. */
     public History read() {
         long length;
+        Optional<List<Entry>> entries;
         synchronized (this) {
             flush();
             length = file.toFile().length();
+            entries = kept.map(List::copyOf);
         }
-        return withReferences(file.getParent(), length, codec);
+
+        List<History> references = readReferences(file.getParent(), codec);
+        return entries.map(all -> new History(all::forEach, references))
+                .orElseGet(() -> load(file, length, codec, references));
     }
 
     @Override
@@ -94,21 +108,25 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
 
     /** Reads the history of a stored run. Throws {@link Cli.Exit} if it is unreadable or damaged. */
     public static History read(Path directory, EntryCodec codec) {
-        return withReferences(directory, Long.MAX_VALUE, codec);
+        return load(directory.resolve(NAME), Long.MAX_VALUE, codec, readReferences(directory, codec));
     }
 
-    private static History withReferences(Path directory, long length, EntryCodec codec) {
+    private static List<History> readReferences(Path directory, EntryCodec codec) {
         List<History> references = new ArrayList<>();
         for (int number = 1; existsIn(referenceDirectory(directory, number)); number++) {
             references.add(load(referenceDirectory(directory, number).resolve(NAME), Long.MAX_VALUE, codec, List.of()));
         }
-        return load(directory.resolve(NAME), length, codec, references);
+        return references;
+    }
+
+    private static boolean fitsIntoMemory(long bytes) {
+        return bytes < Runtime.getRuntime().maxMemory() / MIN_HEAP_PER_BYTE;
     }
 
     private static History load(Path file, long length, EntryCodec codec, List<History> references) {
         // The checks read a history dozens of times, so it stays in memory if there is plenty of room.
         History.Source source = visitor -> replay(file, length, codec, visitor);
-        if (file.toFile().length() < Runtime.getRuntime().maxMemory() / MIN_HEAP_PER_BYTE) {
+        if (fitsIntoMemory(file.toFile().length())) {
             List<Entry> entries = new ArrayList<>();
             source.replay(entries::add);
             source = entries::forEach;

@@ -60,6 +60,18 @@ public final class ArgumentFiles {
         return expanded;
     }
 
+    /** Quotes an argument for a file, if necessary. */
+    static String quote(String argument) {
+        if (argument.matches("[^\\s'\"#\\\\]+")) {
+            return argument;
+        }
+        return "'"
+                + argument.replace("\\", "\\\\")
+                        .replace("'", "\\'")
+                        .replace("\n", "\\n")
+                        .replace("\t", "\\t") + "'";
+    }
+
     private static List<String> read(Path file) {
         List<String> lines = new ArrayList<>();
         try (BufferedReader reader = TextFile.newReader(file.toFile())) {

@@ -62,6 +62,22 @@ public final class CrashTestOptions {
             "num.network.threads", "1",
             "num.io.threads", "2");
 
+    private static final String STAND_IN_OUTPUT = "output";
+
+    private static final List<String> TEST_OPTIONS = List.of(
+            InputSource.TOPIC,
+            InputSource.URL,
+            "--output",
+            "--output-command",
+            "--scenario",
+            "--explore",
+            "--junit",
+            "--compare",
+            "--guarantee",
+            "--max-stall",
+            "--fail-fast",
+            "--keep");
+
     /** These options select the faults or the result files of one particular run. */
     private static final Set<String> NOT_REPEATED = Set.of(
             "--scenario",
@@ -182,6 +198,12 @@ public final class CrashTestOptions {
 
     @HelpLayout.Group("Experiment options")
     @Option(
+            names = "--fail-fast",
+            description = "End the run at the first proved failure. A comparison with a run without faults is only"
+                    + " possible at the end.")
+    boolean failsFast;
+
+    @Option(
             names = "--max-stall",
             paramLabel = "DURATION",
             description = "Fail if a partition makes no progress for this long after a fault has ended. An instance"
@@ -214,6 +236,14 @@ public final class CrashTestOptions {
     InputPlan plan;
     public ServiceSetup services;
 
+    /**
+     * Returns true if the user wants to find the options. An option that only a test has shows that --input is missing
+     * by mistake, and such a run must not look like a success.
+     */
+    public boolean isDiscovery() {
+        return TEST_OPTIONS.stream().noneMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    }
+
     /** Checks everything that doesn't depend on the scenario, and reads the input files. */
     public void validate() throws IOException, InterruptedException {
         launcher = new Launcher(command);
@@ -228,6 +258,10 @@ public final class CrashTestOptions {
         brokerProperties.validate();
         kafka = kafka == null ? null : BrokerJars.fullVersion(kafka);
 
+        if (isDiscovery()) {
+            input.useStandIn();
+            outputs = launcher.command.mentions("{output}") ? List.of(STAND_IN_OUTPUT) : List.of();
+        }
         plan = input.toPlan(spec.commandLine().getParseResult(), idLocation());
         validateTopics();
         plan.http().ifPresent(this::validateHttp);
@@ -258,7 +292,8 @@ public final class CrashTestOptions {
                 actualTimeouts == Timeouts.FAST,
                 Optional.ofNullable(input.keys),
                 isFaultless);
-        var limits = new RunPlan.Limits(common.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay);
+        var limits = new RunPlan.Limits(
+                common.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay, failsFast);
         var run = new RunPlan(
                 header,
                 plan,
@@ -327,13 +362,24 @@ public final class CrashTestOptions {
         return Stream.of(typed, List.of("--"), command).flatMap(List::stream).toList();
     }
 
+    /** Returns the user's own options, for a file that a discovery completes. */
+    public List<TypedOptions.Typed> repeatedOptions() {
+        return TypedOptions.inOrder(spec.commandLine().getParseResult()).stream()
+                .filter(option -> !NOT_REPEATED.contains(option.name()))
+                .toList();
+    }
+
+    public List<String> command() {
+        return command;
+    }
+
     RecordId idLocation() {
         return RecordId.of(idInValue, idInHeader);
     }
 
     private void validateTopics() {
         require(
-                !outputs.isEmpty() || outputCommand != null,
+                !outputs.isEmpty() || outputCommand != null || isDiscovery(),
                 "Specify where the application writes, with --output TOPIC or --output-command COMMAND.");
         require(
                 outputCommand == null || !outputCommand.isBlank(),
@@ -360,9 +406,7 @@ public final class CrashTestOptions {
                                 + "' isn't a valid topic name. Use up to 249 letters, digits, dots, dashes and"
                                 + " underscores.");
             }
-            require(
-                    seen.add(topic),
-                    "The topic " + topic + " appears twice. Each --input, --preload and --output needs its own topic.");
+            require(seen.add(topic), "The topic " + topic + " appears twice. Name each topic in only one option.");
         }
     }
 

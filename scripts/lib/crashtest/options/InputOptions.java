@@ -26,6 +26,7 @@ public final class InputOptions {
     public static final String NEEDS_PORT_FOR_EACH_INSTANCE =
             "Each instance needs its own port. Put {instance} into --input-url, as in http://localhost:808{instance}/.";
 
+    private static final String STAND_IN_TOPIC = "input";
     private static final int MAX_KEYS = 10_000;
 
     @HelpLayout.Group(FIRST_RUN)
@@ -78,6 +79,12 @@ public final class InputOptions {
     List<String> preloads = new ArrayList<>();
 
     @Option(
+            names = "--create-topic",
+            paramLabel = "TOPIC",
+            description = "Create this empty topic, which is neither input nor output. You can repeat this option.")
+    List<String> emptyTopics = new ArrayList<>();
+
+    @Option(
             names = InputSource.URL,
             paramLabel = "URL",
             description = "Send each value to the application as an HTTP request, instead of using --input. The URL"
@@ -101,16 +108,25 @@ public final class InputOptions {
     public final List<String> remarks = new ArrayList<>();
 
     private List<InputSource> sources = List.of();
+    private Optional<TypedOptions.Typed> standIn = Optional.empty();
+
+    /** Lets the input options apply although there is no --input. A command with {input} reads this topic. */
+    void useStandIn() {
+        standIn = Optional.of(new TypedOptions.Typed(InputSource.TOPIC, Optional.of(STAND_IN_TOPIC)));
+    }
 
     /** Reads the files and the schemas. Throws {@link Cli.Exit} if anything is invalid. */
     InputPlan toPlan(ParseResult commandLine, RecordId location) {
         require(
-                !topics.isEmpty() || url != null,
-                "Specify the application's input, with --input TOPIC or --input-url URL.");
+                !topics.isEmpty() || url != null || standIn.isPresent(),
+                "Specify the application's input, with --input TOPIC or --input-url URL. To find the options, pass"
+                        + " only the application's command.");
         require(topics.isEmpty() || url == null, "Use either --input or --input-url, not both.");
         require(method == null || url != null, "--input-method needs --input-url.");
 
-        List<InputSource> all = InputSource.group(TypedOptions.inOrder(commandLine));
+        List<InputSource> all =
+                InputSource.group(Stream.concat(standIn.stream(), TypedOptions.inOrder(commandLine).stream())
+                        .toList());
         sources = all.stream().filter(source -> !source.isPreload()).toList();
         InputSource first = sources.get(0);
         InputRecords records = first.toRecords(location, remarks::add);
@@ -125,9 +141,9 @@ public final class InputOptions {
             }
         }
 
-        List<InputPlan.Preload> tables = all.stream()
-                .filter(InputSource::isPreload)
-                .map(source -> source.toPreload(remarks::add))
+        List<InputPlan.Preload> tables = Stream.concat(
+                        all.stream().filter(InputSource::isPreload).map(source -> source.toPreload(remarks::add)),
+                        emptyTopics.stream().map(topic -> new InputPlan.Preload(topic, List.of(), Optional.empty())))
                 .toList();
         return new InputPlan(alterable, planned, Optional.ofNullable(url).map(text -> toHttp(records)), tables);
     }

@@ -12,7 +12,7 @@ import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.RunReport;
 import scripts.lib.experiments.engine.RunVerdict;
 
-/** Prints the result of a crash test: the table of faults, the explanations, and the verdict as the last line. */
+/** Prints the result of a crash test: the findings, the tables, and the verdict as the last line. */
 public final class CrashReport extends RunReport {
     private static final int SHOWN_EXAMPLES = 3;
 
@@ -38,6 +38,13 @@ public final class CrashReport extends RunReport {
         }
 
         List<String> paragraphs = new ArrayList<>();
+        result.remarks().findings().forEach(finding -> paragraphs.add(FindingTexts.toText(finding, this::wrap)));
+        result.remarks()
+                .log()
+                .filter(log -> !log.isEmpty())
+                .ifPresent(
+                        log -> paragraphs.add(log.stream().map(Cli::printable).collect(Collectors.joining("\n"))));
+
         if (ResultTexts.table(result).size() > 1) {
             paragraphs.add(table(result)
                     + ResultTexts.describeOutputs(result)
@@ -53,16 +60,10 @@ public final class CrashReport extends RunReport {
                 paragraphs.add(section.legend().stream().map(this::wrap).collect(Collectors.joining("\n")));
             }
         }
-        result.remarks().causes().forEach(cause -> paragraphs.add(wrap(cause)));
         ResultTexts.examples(result, SHOWN_EXAMPLES)
                 .forEach((heading, examples) -> paragraphs.add(lines(heading + ":", examples)));
         if (!result.remarks().notes().isEmpty()) {
             paragraphs.add(result.remarks().notes().stream().map(this::wrap).collect(Collectors.joining("\n")));
-        }
-        if (!result.remarks().log().orElse(List.of()).isEmpty()) {
-            paragraphs.add(result.remarks().log().orElse(List.of()).stream()
-                    .map(Cli::printable)
-                    .collect(Collectors.joining("\n")));
         }
 
         if (!result.remarks().untested().isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.history.Compare;
 
 /**
@@ -37,9 +38,10 @@ public record CrashResult(
 
     /**
      * @param untested what a PASS doesn't cover
-     * @param log the end of the application's output, under a heading
+     * @param log the application's errors or the end of its output, under headings
      */
-    public record Remarks(List<String> causes, List<String> notes, List<String> untested, Optional<List<String>> log) {}
+    public record Remarks(
+            List<Explanation> findings, List<String> notes, List<String> untested, Optional<List<String>> log) {}
 
     /** @param to is empty if the input never drained */
     public record Times(Instant from, List<Instant> injections, Optional<Instant> to, Optional<Long> recoveryMs) {}

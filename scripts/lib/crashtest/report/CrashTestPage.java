@@ -43,7 +43,12 @@ final class CrashTestPage {
         Html main = Html.of("main")
                 .add(Html.of("h1", result.sentence())
                         .with("class", result.verdict().word()));
-        result.remarks().causes().forEach(cause -> main.add(Html.of("p", cause)));
+        result.remarks().findings().forEach(finding -> main.add(FindingTexts.toHtml(finding)));
+        result.remarks()
+                .log()
+                .filter(log -> !log.isEmpty())
+                .ifPresent(log ->
+                        main.add(Html.of("h2", "The application's output")).add(preformatted(log)));
         result.sections().forEach(section -> main.addAll(section.html()));
         if (!timeline.samples.isEmpty()) {
             main.add(Html.of("h2", "Timeline"))
@@ -73,10 +78,6 @@ final class CrashTestPage {
 
         ResultTexts.examples(result, SHOWN_EXAMPLES)
                 .forEach((heading, examples) -> main.add(Html.of("h2", heading)).add(preformatted(examples)));
-        if (!result.remarks().log().orElse(List.of()).isEmpty()) {
-            main.add(Html.of("h2", "The application's output"))
-                    .add(preformatted(result.remarks().log().orElse(List.of())));
-        }
         result.repeatCommand()
                 .ifPresent(
                         command -> main.add(Html.of("h2", "Repeat the failure")).add(preformatted(List.of(command))));

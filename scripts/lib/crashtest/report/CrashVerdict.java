@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
@@ -76,7 +77,7 @@ public final class CrashVerdict extends RunVerdict {
                 continue;
             }
             switch (row.verdict().get()) {
-                case FAIL -> junit.addResult(test, describeCounts(row) + lastLine);
+                case FAIL -> junit.addResult(test, describeCounts(row) + lastLine + describeFindings(row));
                 case PASS -> junit.addResult(test, null);
                 case INCOMPLETE -> junit.addError(test, lastLine);
             }
@@ -92,6 +93,13 @@ public final class CrashVerdict extends RunVerdict {
         } else {
             junit.addResult(completeness, null);
         }
+    }
+
+    private String describeFindings(CrashResult.Row row) {
+        return result().remarks().findings().stream()
+                .filter(finding -> finding.rows().contains(row.title()))
+                .map(finding -> "\n\n" + FindingTexts.toText(finding, Cli::printable))
+                .collect(Collectors.joining());
     }
 
     private static String describeCounts(CrashResult.Row row) {

@@ -1,21 +1,19 @@
 package scripts.lib.crashtest.report;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.history.Entry;
@@ -27,11 +25,13 @@ public final class ResultBuilder {
     private final Judgement judgement;
     private final History history;
     private final Optional<Differences> differences;
+    private final List<Explanation> explanations;
 
     private ResultBuilder(Judgement judgement) {
         this.judgement = judgement;
         history = judgement.history;
         differences = judgement.differences();
+        explanations = judgement.explanations();
     }
 
     public static CrashResult from(Judgement judgement) {
@@ -54,7 +54,7 @@ public final class ResultBuilder {
                         .findFirst()
                         .orElse(Map.of()),
                 judgement.all(Section.class),
-                new CrashResult.Remarks(causes(), notes(), untested(), log()),
+                new CrashResult.Remarks(findings(), notes(), untested(), log()),
                 details,
                 Optional.empty());
     }
@@ -76,8 +76,7 @@ public final class ResultBuilder {
 
     /** Returns the application's output from the run that was aborted, which may be a reference run. */
     private Optional<List<String>> log() {
-        if (judgement.result() != Verdict.Result.INCOMPLETE
-                && history.all(Entry.Stall.class).isEmpty()) {
+        if (!needsDiagnosis()) {
             return Optional.empty();
         }
         return Optional.of(Stream.concat(Stream.of(history), history.references.stream())
@@ -86,15 +85,17 @@ public final class ResultBuilder {
                 .toList());
     }
 
-    /** Several faults often reveal the same bug, whose explanations differ only in their numbers. */
-    private List<String> causes() {
-        Set<String> explained = new HashSet<>();
-        return judgement.all(Finding.Cause.class).stream()
-                .sorted(Comparator.comparing(Finding.Cause::period))
-                .filter(cause -> explained.add(
-                        cause.text().replaceAll("offsets? \\d+( to \\d+)?|\\d+( times)?|\\b(it|them|once)\\b", "")))
-                .map(cause -> history.periods().get(cause.period()).title() + ": " + cause.text())
-                .toList();
+    /** Returns true if the application may not have worked at all, or has stopped working. */
+    private boolean needsDiagnosis() {
+        return judgement.result() == Verdict.Result.INCOMPLETE
+                || !history.all(Entry.Stall.class).isEmpty();
+    }
+
+    private List<Explanation> findings() {
+        Stream<Explanation> clues = judgement.all(Finding.Clue.class).stream()
+                .filter(clue -> needsDiagnosis())
+                .map(clue -> Explanation.of(clue.text()));
+        return Stream.concat(explanations.stream(), clues).toList();
     }
 
     private List<String> notes() {
@@ -102,6 +103,9 @@ public final class ResultBuilder {
         if (judgement.result() == Verdict.Result.FAIL) {
             judgement.failures().stream().skip(1).forEach(notes::add);
             judgement.doubt().ifPresent(notes::add);
+        }
+        if (explanations.stream().noneMatch(Explanation::isProved)) {
+            judgement.all(Finding.Guess.class).forEach(guess -> notes.add(guess.text()));
         }
         judgement.all(Finding.Note.class).forEach(note -> notes.add(note.text()));
         return notes.stream().distinct().toList();

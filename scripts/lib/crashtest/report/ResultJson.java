@@ -12,6 +12,7 @@ import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.history.Compare;
 
 /** Writes a result as the fields of the crash-test-verdict event. It reads them only for a run without a history. */
@@ -38,9 +39,20 @@ public final class ResultJson {
         result.differences().forEach((kind, tally) -> json.with(COUNT_FIELDS.get(kind), tally.total()));
         result.differences().forEach((kind, tally) -> json.with(EXAMPLE_FIELDS.get(kind), tally.examples()));
         json.with("faults", result.rows().stream().map(ResultJson::write).toList())
-                .with("causes", result.remarks().causes())
+                .with(
+                        "causes",
+                        result.remarks().findings().stream()
+                                .map(Explanation::summary)
+                                .toList())
                 .with("notes", result.remarks().notes());
 
+        List<EventFields> stories = result.remarks().findings().stream()
+                .filter(finding -> finding.story().isPresent())
+                .map(FindingTexts::toJson)
+                .toList();
+        if (!stories.isEmpty()) {
+            json.with("stories", stories);
+        }
         result.sections().forEach(section -> section.addTo(json));
         if (!result.outputs().isEmpty()) {
             json.with("outputs", result.outputs());
@@ -88,7 +100,7 @@ public final class ResultJson {
                 outputs,
                 sections,
                 new CrashResult.Remarks(
-                        texts(json, "causes"),
+                        texts(json, "causes").stream().map(Explanation::of).toList(),
                         texts(json, "notes"),
                         texts(json, "untested"),
                         Optional.of(texts(json, "log"))),

@@ -14,7 +14,7 @@ import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.history.Compare;
 
 /** The tables and sentences that the terminal and the HTML report have in common. No text is escaped. */
-final class ResultTexts {
+public final class ResultTexts {
     static final String NOTE_HEADING = "NOTE";
 
     private ResultTexts() {}
@@ -79,6 +79,22 @@ final class ResultTexts {
         return rows.stream()
                 .map(row -> hasNotes ? row : row.subList(0, row.size() - 1))
                 .toList();
+    }
+
+    /** Returns the last row of the table as a phrase, such as "lost 2, duplicated 0, recovery 5.2 s". */
+    public static String describeLastRow(CrashResult result) {
+        List<List<String>> rows = table(result);
+        List<String> cells = rows.get(rows.size() - 1);
+        List<String> parts = new ArrayList<>();
+        for (int column = 1; column < cells.size(); column++) {
+            String cell = cells.get(column);
+            if (cell.matches("[\\d,.]+( s)?")) {
+                parts.add(rows.get(0).get(column).toLowerCase(Locale.ROOT) + " " + cell);
+            } else if (!cell.matches("-?")) {
+                parts.add(cell);
+            }
+        }
+        return parts.isEmpty() ? "done" : String.join(", ", parts);
     }
 
     private static List<String> row(String title, Stream<String> counts, String outcome, String note) {

@@ -25,6 +25,7 @@ import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.crashtest.app.InputThrottle;
+import scripts.lib.crashtest.app.WaitReporter;
 import scripts.lib.crashtest.app.live.AppDirectories;
 import scripts.lib.crashtest.app.live.AppSession;
 import scripts.lib.crashtest.app.live.AppSetup;
@@ -58,7 +59,6 @@ public final class CrashTestRun extends RecordedRun {
     private final CrashTestOptions options;
     private final Path out;
     private final Optional<Path> runningCluster;
-    private final Path clustersDirectory;
     private final boolean keepsCluster;
     private final CrashVerdict verdict;
     private final Messages words = LabJournal.messages("en");
@@ -84,7 +84,6 @@ public final class CrashTestRun extends RecordedRun {
         this.out = out;
         this.runningCluster = runningCluster;
         keepsCluster = runOptions.keepsCluster();
-        clustersDirectory = NodesFolder.defaultDataDir().resolveSibling("crash-test");
         verdict = new CrashVerdict();
     }
 
@@ -161,11 +160,19 @@ public final class CrashTestRun extends RecordedRun {
         if (out == null) {
             return LabFolder.create(Clock.systemDefaultZone(), FILES);
         }
+        requireUnused(out);
+        return new LabFolder(out, FILES);
+    }
+
+    static void requireUnused(Path out) throws IOException {
         if (Files.exists(out) && !(Files.isDirectory(out) && OwnFiles.isEmpty(out))) {
             throw new Cli.Exit(
                     Cli.REFUSED, out + " already exists and isn't an empty directory. Choose another with --out.");
         }
-        return new LabFolder(out, FILES);
+    }
+
+    static Path clustersDirectory() {
+        return NodesFolder.defaultDataDir().resolveSibling("crash-test");
     }
 
     private ProcessCluster joinCluster(Path dataDir) {
@@ -177,7 +184,7 @@ public final class CrashTestRun extends RecordedRun {
     private ProcessCluster newCluster(ClusterRequest request) throws Exception {
         ProcessCluster planned = runningCluster.isPresent()
                 ? joinCluster(runningCluster.get())
-                : PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
+                : PrivateCluster.in(clustersDirectory(), timeouts, folder.absolute(), common, words);
         planned.require(request);
         planned.brokerProperties = options.effectiveBrokerProperties();
         if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
@@ -203,6 +210,7 @@ public final class CrashTestRun extends RecordedRun {
         rig.watch().awaitInSync();
         rig.watch().poll(ClusterWatch.Pace.IDLE);
         common.say("Starting the application ...");
+        var unused = background.submit(new WaitReporter(workload.loop().app.state(), surroundings()::say)::run);
     }
 
     private PeriodLoop.Surroundings surroundings() {
@@ -226,7 +234,7 @@ public final class CrashTestRun extends RecordedRun {
 
             @Override
             public void say(String line) {
-                cluster.common.say("%s", line);
+                cluster.common.say("%s", Cli.printable(line));
             }
         };
     }
@@ -316,9 +324,9 @@ public final class CrashTestRun extends RecordedRun {
         List<String> log = List.of();
         if (workload != null) {
             log = ending == Entry.Ending.COMPLETE ? log : workload.session().describeLog();
+            recordEvidence(workload.session());
             workload.abort();
-            history.accept(workload.session().describeConnections());
-            problem = problem.filter(reason -> !workload.loop().hasFailedWithoutFault());
+            problem = problem.filter(reason -> !workload.loop().isEndExplained());
         }
         if (keepsCluster && cluster.isUp()) {
             history.accept(new Entry.Note("The cluster is still running at " + common.bootstrapServer
@@ -329,6 +337,18 @@ public final class CrashTestRun extends RecordedRun {
                 result -> history.accept(new Entry.Expectation(result.condition(), result.isMet())));
         int inputs = workload == null ? 0 : workload.loop().app.feeder().count();
         history.accept(new Entry.End(ending, inputs, problem, log));
+    }
+
+    /** The logs are quoted before they are masked, because that moves their lines. */
+    private void recordEvidence(AppSession session) throws InterruptedException {
+        history.accept(session.describeConnections());
+        session.describeSymptoms().ifPresent(history);
+        if (session.hasLateConsumerAtLatest()) {
+            history.accept(new Entry.StartsAtLatest());
+        }
+        Families.judge(history.read()).explanations().stream()
+                .flatMap(finding -> finding.story().stream())
+                .forEach(story -> history.accept(session.quoteLog(story.input())));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.app.AppDrain;
@@ -26,6 +27,9 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.output.OutputRecorder;
+import scripts.lib.crashtest.report.CrashResult;
+import scripts.lib.crashtest.report.ResultBuilder;
+import scripts.lib.crashtest.report.ResultTexts;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.StepListener;
@@ -81,7 +85,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** When the latest fault was injected, if the run has only been waiting for Kafka since then. */
     private volatile OptionalLong waitingSinceNanos = OptionalLong.empty();
 
-    private boolean hasFailedWithoutFault;
+    private boolean isEndExplained;
+
+    /** Counts the scenario's faults so far, including the skipped ones. */
+    private int faultNumber;
+
+    private Hook periodWait = () -> {};
+    private boolean hasFailed;
     private boolean isInPeriod;
     private boolean hasHitApp;
     private boolean isOnlyKafkaAwaited;
@@ -100,7 +110,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         drain = new AppDrain(app);
         waits = new AppWaits(app);
         baseline = new Baseline(app, drain, pacing);
-        stage = Stage.of(app, drain, pacing);
+        stage = Stage.of(app, drain, pacing, surroundings::say);
 
         Families.ALL.forEach(family -> injectors.put(family, family.join(stage)));
         state.excuses.excuseWhile(this::isLastingFaultActive);
@@ -123,14 +133,14 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** Starts the application, and runs the period without a fault. */
     void start() throws Exception {
         app.start();
-        open("No fault");
+        openWithoutFault("No fault");
         baseline.run(() -> injectors.values().forEach(Injector::onFirstRecords));
         close();
 
         History history = app.history();
         if (Judgement.isHopeless(history, Families.CHECKS, pacing.isUnlimited())) {
             app.tryReread();
-            hasFailedWithoutFault = true;
+            isEndExplained = true;
             throw new Cli.Exit(Cli.INCOMPLETE, "The output was wrong even without a fault.");
         }
         if (app.progress().output.tracksIds() && !history.header.faultless()) {
@@ -141,8 +151,8 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     }
 
     /** Returns true if the run has ended because its history already shows why it can't pass. */
-    boolean hasFailedWithoutFault() {
-        return hasFailedWithoutFault;
+    boolean isEndExplained() {
+        return isEndExplained;
     }
 
     boolean hasSeenLateOutput() {
@@ -157,8 +167,12 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         scenario = actual;
     }
 
-    private void open(String title) {
+    private void openWithoutFault(String title) {
         surroundings.say(title + " ...");
+        open(title);
+    }
+
+    private void open(String title) {
         app.startPeriod(title);
         isInPeriod = true;
         hasHitApp = false;
@@ -168,6 +182,11 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         app.endPeriod(drain.settleIfRecordsAreEqual());
         injectors.values().forEach(Injector::onPeriodEnd);
         isInPeriod = false;
+        periodWait.close();
+
+        CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
+        surroundings.say("  " + ResultTexts.describeLastRow(soFar));
+        hasFailed = soFar.verdict() == Verdict.Result.FAIL;
     }
 
     private boolean isLastingFaultActive() {
@@ -189,11 +208,20 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             finishPeriod();
         }
 
+        if (hasFailed && state.plan.limits().failsFast()) {
+            app.tryReread();
+            isEndExplained = true;
+            throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");
+        }
+
+        faultNumber++;
+        String counter = "[" + faultNumber + "/" + scenario.faultCount() + "] ";
         int line = action.position().line();
         Optional<String> reason =
                 injectors.get(family).whyInapplicable(action, traits()).or(() -> whyUnsupported(action));
         if (reason.isPresent()) {
             app.record(new Entry.Skipped(title, line, reason.get()));
+            surroundings.say(counter + title + ": skipped");
             return false;
         }
 
@@ -205,8 +233,10 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         surroundings.watchCluster(isClusterHit || surroundings.isFaultActive());
 
         boolean isFirst = !isInPeriod;
+        surroundings.say(counter + title + " ...");
         if (isFirst) {
             open(title);
+            periodWait = state.awaited.begin(isClusterHit ? "Kafka to recover" : "the fault to hit and to end");
         }
         boolean hasHeading =
                 scenario.before(action).filter(ScenarioAction::isHeading).isPresent();
@@ -293,7 +323,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             finishPeriod();
         }
         if (pacing.hasUnfedFile()) {
-            open("No fault (rest of the file)");
+            openWithoutFault("No fault (rest of the file)");
             app.feeder().feedUpTo(state.plan.records().limit());
             drain.drain();
             close();

@@ -106,6 +106,8 @@ final class AppEnvironment {
 
         // A Python program would otherwise lose its buffered output when it is killed.
         variables.put("PYTHONUNBUFFERED", System.getenv().getOrDefault("PYTHONUNBUFFERED", "1"));
+        // This makes it print its threads at SIGABRT.
+        variables.put("PYTHONFAULTHANDLER", "1");
         return variables;
     }
 

@@ -21,6 +21,8 @@ import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.HttpInput;
+import scripts.lib.crashtest.logs.LogFile;
+import scripts.lib.crashtest.stacks.ThreadState;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
 final class AppInstance implements Instance {
@@ -49,10 +51,11 @@ final class AppInstance implements Instance {
 
     final InstanceTraffic traffic;
     final Path state;
-    final Path log;
+    final LogFile log;
 
     private final Context context;
     private final WitnessProxy proxy;
+    private final ThreadDumps dumps;
 
     /** Is null while the instance is down. */
     private volatile Program process;
@@ -75,7 +78,8 @@ final class AppInstance implements Instance {
         this.traffic = traffic;
         this.proxy = proxy;
         state = context.directories.run().resolve("state-" + number).toAbsolutePath();
-        log = context.directories.run().resolve("app-" + number + ".log");
+        log = new LogFile(context.directories.run().resolve("app-" + number + ".log"), context.setup.secrets());
+        dumps = new ThreadDumps(log);
     }
 
     private String bootstrap() {
@@ -96,7 +100,7 @@ final class AppInstance implements Instance {
                         state,
                         context.isSinkASecondCluster.getAsBoolean()),
                 state,
-                log,
+                log.path(),
                 context.directories.cluster());
         traffic.onStart();
 
@@ -206,6 +210,12 @@ final class AppInstance implements Instance {
     @Override
     public void markForCrash() {
         isBeingCrashed = true;
+    }
+
+    @Override
+    public List<ThreadState> dumpThreads() throws IOException, InterruptedException {
+        Program dumped = process;
+        return dumped == null ? List.of() : dumps.take(dumped);
     }
 
     @Override
@@ -331,20 +341,18 @@ final class AppInstance implements Instance {
         return traffic.explainInactivity(bootstrap());
     }
 
-    /** Returns the last lines that the instance printed. They aren't escaped. */
-    List<String> tail() {
-        return ProgramLog.tail(log, context.setup.secrets());
-    }
-
-    /** Kills the instance for good, and closes its proxy. */
-    synchronized void close() throws IOException, InterruptedException {
+    /** Kills the instance for good, and closes its proxy. Returns true if secrets have been masked in its log. */
+    synchronized boolean close() throws IOException, InterruptedException {
+        long logSize;
         isClosed = true;
         try {
             program().ifPresent(Program::kill);
         } finally {
             process = null;
             proxy.close();
-            context.setup.secrets().hideIn(log);
+            logSize = log.size();
+            context.setup.secrets().hideIn(log.path());
         }
+        return log.size() != logSize;
     }
 }

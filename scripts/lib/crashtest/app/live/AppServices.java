@@ -17,9 +17,12 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.AppWaits;
+import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Dependency;
+import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.ServerAddress;
+import scripts.lib.crashtest.logs.LogFile;
 
 /** What surrounds the application in one session: its setup command, companions, dependencies and schema registry. */
 final class AppServices {
@@ -87,7 +90,9 @@ final class AppServices {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "The setup command failed with exit code " + exitCode.getAsInt() + ". Its output is in " + setupLog
-                            + ProgramLog.lastWords(setupLog, setup.secrets()).replaceFirst("^:", ", and ends with:"));
+                            + new LogFile(setupLog, setup.secrets())
+                                    .lastWords()
+                                    .replaceFirst("^:", ", and ends with:"));
         }
     }
 
@@ -101,11 +106,15 @@ final class AppServices {
     }
 
     /** Waits for the servers, which the setup command or a companion may have started, and gives each a proxy. */
-    void startProxies(Calls calls, AppWaits waits) throws Exception {
+    void startProxies(RunningApp app) throws Exception {
+        Calls calls = app.state().calls;
         boolean mayStartLate = setupProcesses.isPresent() || !companions.isEmpty();
         for (DeclaredDependency declared : setup.services().dependencies()) {
             if (mayStartLate) {
-                waits.within(setup.startupTimeout(), declared::isServed);
+                try (Hook wait =
+                        app.state().awaited.begin("the dependency " + declared.name() + " to accept connections")) {
+                    new AppWaits(app).within(setup.startupTimeout(), declared::isServed);
+                }
             }
             addProxy(declared.name(), declared.reach(Cli.INCOMPLETE), calls);
         }

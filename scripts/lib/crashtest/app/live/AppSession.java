@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
@@ -15,7 +14,6 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
-import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.InputTopics;
 import scripts.lib.crashtest.app.RunState;
@@ -24,6 +22,7 @@ import scripts.lib.crashtest.app.StallWatch;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.RunClock;
@@ -53,6 +52,9 @@ public final class AppSession {
     final IntermediateTopics intermediateTopics;
     final Optional<SinkCommand> sink;
     final AppServices services;
+    final TopicRequests topicRequests;
+    final LogExcerpts excerpts = new LogExcerpts(
+            () -> instances.all().stream().map(instance -> instance.log).toList());
     final BackgroundTasks tasks = new BackgroundTasks();
 
     private final Cli.Common connection;
@@ -63,6 +65,9 @@ public final class AppSession {
 
     /** Is present if the input is sent as HTTP requests. */
     private final Optional<HttpChannel> requests;
+
+    /** Is present from the start of the first instance until the session is closed. */
+    private volatile Optional<AppDiagnosis> diagnosis = Optional.empty();
 
     /** Is null until the session has started. */
     private RunningApp app;
@@ -78,6 +83,7 @@ public final class AppSession {
         this.connection = connection;
         this.history = history;
         admin = connection.admin();
+        topicRequests = new TopicRequests(admin);
         groupCoordinators = Coordinators.startGroups(admin);
         int partitionCount = createTopics();
         history.accept(new Entry.Feed(
@@ -136,8 +142,24 @@ public final class AppSession {
     }
 
     /** Returns the servers that the application has connected to. */
-    public Entry describeConnections() {
+    public Entry.Connections describeConnections() {
         return guard.toEntry();
+    }
+
+    /** Returns what may have kept the application from working. The result is empty unless it has been started. */
+    public Optional<Evidence.Symptoms> describeSymptoms() throws InterruptedException {
+        return diagnosis.isEmpty()
+                ? Optional.empty()
+                : Optional.of(diagnosis.get().describe());
+    }
+
+    /** With HTTP input, the run doesn't wait for the application's own consumers, so this is known only at the end. */
+    public boolean hasLateConsumerAtLatest() {
+        return setup.plan().isHttp() && traffic.startsAtLatest();
+    }
+
+    public Evidence.LogExcerpt quoteLog(int input) {
+        return excerpts.quote(input, setup.run().records().id(input));
     }
 
     private void report(Entry.Instance change) {
@@ -178,13 +200,15 @@ public final class AppSession {
         services.start(first.state);
         tasks.run(services::watchCompanions);
         state.calls.intercept(instances::discardIfCallerDies);
-        services.startProxies(state.calls, new AppWaits(app));
+        services.startProxies(app);
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
             sink.get().requireUnused(instances.all());
         }
 
         first.start();
+        diagnosis = Optional.of(new AppDiagnosis(setup, state, traffic, topicRequests, first));
+        tasks.run(diagnosis.get()::watch);
         tasks.run(app.feeder()::run);
         tasks.run(this::followProgress);
         setup.run().limits().maxStall().ifPresent(limit -> tasks.run(() -> watchForStall(new StallWatch(app, limit))));
@@ -201,7 +225,7 @@ public final class AppSession {
                         : state.calls.treat(call),
                 wireFaults);
         InstanceTraffic observer = new InstanceTraffic(
-                number, new TrafficContext(setup, traffic, wireFaults, offsets, output, history, gate));
+                number, new TrafficContext(setup, traffic, topicRequests, wireFaults, offsets, output, history, gate));
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         WitnessProxy proxy =
                 new WitnessProxy(setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults);
@@ -241,7 +265,7 @@ public final class AppSession {
         }
     }
 
-    /** Returns the end of the application's output, under a heading, or nothing if it printed nothing. */
+    /** Returns the application's errors or the end of its output, under headings. */
     public List<String> describeLog() {
         if (instances.all().isEmpty()) {
             return List.of();
@@ -249,13 +273,13 @@ public final class AppSession {
 
         AppInstance instance =
                 tasks.suspect().or(instances::starting).orElse(instances.all().get(0));
-        List<String> lines = instance.tail();
-        return lines.isEmpty()
-                ? lines
-                : Stream.concat(
-                                Stream.of("The end of " + instance.log + ":"),
-                                lines.stream().map(line -> "  " + line))
-                        .toList();
+        return instance.log.summarize();
+    }
+
+    public boolean hasLoggedErrors() {
+        return instances.all().stream()
+                .flatMap(instance -> instance.log.recentErrors().stream())
+                .anyMatch(error -> !error.isWarning());
     }
 
     /** Kills whatever still runs. This may be called more than once. */
@@ -267,8 +291,11 @@ public final class AppSession {
         // Ctrl-C must not keep a later container from being removed.
         boolean isInterrupted = Thread.interrupted();
         try {
+            diagnosis = Optional.empty();
             for (AppInstance instance : instances.all()) {
-                instance.close();
+                if (instance.close()) {
+                    excerpts.forgetMarks();
+                }
             }
             tasks.awaitEnd(CLOSE_TIMEOUT);
             if (sink.isPresent()) {

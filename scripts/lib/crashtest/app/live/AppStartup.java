@@ -11,6 +11,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.TcpSockets;
 import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.RunningApp;
+import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.ServerAddress;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.HttpInput;
@@ -55,15 +56,17 @@ final class AppStartup {
         if (session.sink.isPresent()) {
             session.sink.get().requireUnused(session.instances.all());
         }
-        if (traffic.startsAtLatest()) {
+        if (traffic.startsAtLatest() && !session.setup.plan().isHttp()) {
             session.history.accept(new Entry.StartsAtLatest());
         }
     }
 
     private void awaitStartup(Callable<Boolean> condition) throws Exception {
         Duration timeout = session.setup.startupTimeout();
-        if (waits.within(timeout, condition)) {
-            return;
+        try (Hook wait = app.state().awaited.begin("the application to read all partitions of its input")) {
+            if (waits.within(timeout, condition)) {
+                return;
+            }
         }
 
         AppInstance instance =

@@ -25,7 +25,7 @@ final class AppTraffic implements Traffic {
     /** Commits that are closer together may be the parts of one, with a request for each partition. */
     private static final Duration MIN_COMMIT_SPAN = Duration.ofSeconds(1);
 
-    /** The input partitions whose first or last offset the application has looked up. */
+    /** The partitions whose first or last offset the application has looked up. With an input topic, only its own. */
     final Set<TopicPartition> askedForEarliest = ConcurrentHashMap.newKeySet();
 
     final Set<TopicPartition> askedForLatest = ConcurrentHashMap.newKeySet();

@@ -26,6 +26,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.calls.ServerAddress;
+import scripts.lib.crashtest.logs.LogFile;
 import scripts.lib.faults.wire.WireFaults;
 
 /**
@@ -107,7 +108,7 @@ final class Companion implements TrafficObserver {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "Companion " + number + " couldn't be started: " + Cli.reason(e)
-                            + ProgramLog.lastWords(log, setup.secrets()));
+                            + new LogFile(log, setup.secrets()).lastWords());
         }
     }
 
@@ -129,7 +130,7 @@ final class Companion implements TrafficObserver {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "Companion " + number + " must keep running, but it exited with code " + exitCode.getAsInt()
-                            + ProgramLog.lastWords(log, secrets));
+                            + new LogFile(log, secrets).lastWords());
         }
     }
 

@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -91,6 +92,7 @@ final class InstanceTraffic implements TrafficObserver {
     private final AppTraffic app;
     private final WireFaults topics;
     private final AppOffsets offsets;
+    private final Deliveries deliveries;
     private final ClientActivity activity = new ClientActivity();
 
     /** The transactional IDs whose open transactions contain new offsets. */
@@ -109,6 +111,7 @@ final class InstanceTraffic implements TrafficObserver {
         app = context.traffic();
         topics = context.wireFaults();
         offsets = context.offsets();
+        deliveries = new Deliveries(instance, context);
         evictions = new EvictionDetector(System::nanoTime, intervalMs -> {
             app.evictions.incrementAndGet();
             context.history().accept(new Entry.Eviction(instance, intervalMs));
@@ -160,6 +163,7 @@ final class InstanceTraffic implements TrafficObserver {
     public ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
         activity.onRequest(client, api);
         return switch (api) {
+            case METADATA -> context.topics().onRequest(client, new MetadataRequestData(body, version));
             case PRODUCE -> onProduce(new ProduceRequestData(body, version));
             case FETCH -> onFetch(client, new FetchRequestData(body, version));
             case SHARE_FETCH -> onShareFetch(client, new ShareFetchRequestData(body, version));
@@ -201,10 +205,13 @@ final class InstanceTraffic implements TrafficObserver {
                             .accept(new Entry.FirstFetch(
                                     instance, partition.topic(), partition.partition(), entry.fetchOffset()));
                 }
+                if (inputTopics.contains(partition.topic())) {
+                    deliveries.onFetch(partition, entry.fetchOffset());
+                }
                 onFetched(client, partition);
             }
         }
-        return null;
+        return deliveries;
     }
 
     private ResponseHandler onShareFetch(Client client, ShareFetchRequestData request) {
@@ -229,7 +236,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler onListOffsets(ListOffsetsRequestData request) {
         request.topics().stream()
-                .filter(topic -> inputTopics.contains(topic.name()))
+                .filter(topic -> inputTopics.isEmpty() || inputTopics.contains(topic.name()))
                 .forEach(topic -> topic.partitions().forEach(entry -> {
                     TopicPartition partition = new TopicPartition(topic.name(), entry.partitionIndex());
                     if (entry.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -249,7 +256,7 @@ final class InstanceTraffic implements TrafficObserver {
 
         boolean isPolling = polls.getCount() >= MIN_END_OFFSET_POLLS
                 && polls.getMax() - polls.getMin() > MIN_POLLING_TIME.toNanos();
-        if (isPolling && !isReady && pendingJoins.get() == 0) {
+        if (isPolling && !isReady && !inputTopics.isEmpty() && pendingJoins.get() == 0) {
             app.pollsEndOffsets = true;
             activeAtNanos = System.nanoTime();
             isReady = true;

@@ -18,6 +18,7 @@ import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 
 /** Presents a session to the code that feeds the application and waits for it. */
@@ -164,6 +165,9 @@ public final class LiveApp implements RunningApp {
 
     @Override
     public void record(Entry entry) {
+        if (entry instanceof Entry.PeriodStart || entry instanceof Evidence.Focus) {
+            session.excerpts.mark(progress().fed());
+        }
         session.history.accept(entry);
     }
 

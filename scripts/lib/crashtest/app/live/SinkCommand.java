@@ -23,6 +23,7 @@ import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.util.Checksum;
 import scripts.lib.crashtest.input.InputRecords;
+import scripts.lib.crashtest.logs.LogFile;
 import scripts.lib.crashtest.output.OutputRecorder;
 
 /** Runs --output-command, which prints the contents of a database or another sink. */
@@ -182,7 +183,7 @@ final class SinkCommand {
                         "didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
             }
 
-            String lastError = ProgramLog.lastWords(errors, setup.secrets());
+            String lastError = new LogFile(errors, setup.secrets()).lastWords();
             return exitCode.getAsInt() == 0
                     ? Optional.empty()
                     : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);

@@ -8,6 +8,7 @@ import scripts.lib.faults.wire.WireFaults;
 record TrafficContext(
         AppSetup setup,
         AppTraffic traffic,
+        TopicRequests topics,
         WireFaults wireFaults,
         AppOffsets offsets,
         OutputRecorder output,

@@ -3,6 +3,8 @@ package scripts.lib.crashtest.faults.dependencies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.RunPlan;
@@ -14,6 +16,7 @@ import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.experiments.explore.FaultKind;
 import scripts.lib.experiments.scenario.ScenarioAction;
@@ -132,7 +135,23 @@ public final class Dependencies implements Family {
 
     @Override
     public List<HistoryCheck> remarks() {
-        return List.of(Dependencies::listUndeclaredServers);
+        return List.of(Dependencies::listUndeclaredServers, Dependencies::listUntouchedServers);
+    }
+
+    private static List<Finding> listUntouchedServers(History history) {
+        Stream<String> titles = history.all(Entry.Fault.class).stream()
+                .filter(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY)
+                .map(Entry.Fault::title);
+        Stream<String> calls = history.all(Evidence.RecordCall.class).stream()
+                .filter(call -> call.result() == Evidence.CallResult.HIT)
+                .map(call -> call.name().split(":", 2)[0]);
+        Set<String> hit = Stream.concat(titles.flatMap(title -> Stream.of(title.split("[ ']"))), calls)
+                .collect(Collectors.toSet());
+        return history.all(DependencyUse.class).stream()
+                .filter(dependency -> !hit.contains(dependency.name()) && !history.header.faultless())
+                .<Finding>map(dependency -> new Finding.Untested(
+                        "An outage of " + dependency.name() + ". Add the step '" + outageOf(dependency.name()) + "'."))
+                .toList();
     }
 
     private static List<Finding> listUndeclaredServers(History history) {

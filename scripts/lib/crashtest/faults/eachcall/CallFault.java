@@ -6,19 +6,23 @@ import java.util.stream.Stream;
 
 /** What can go wrong at a call. These are the columns of the table, in the order in which they are tested. */
 public enum CallFault {
-    CRASH("A crash before"),
-    ERROR("A temporary error at"),
-    LOST_RESPONSE("A lost response to"),
-    STOP("A stop during the retries of"),
-    REBALANCE("A rebalance during the retries of"),
-    PAUSE("A pause until a takeover, just before"),
-    OVERTAKEN("A later record that overtakes");
+    CRASH("a crash before", "crashed here"),
+    ERROR("a temporary error at", "got a temporary error here"),
+    LOST_RESPONSE("a lost response to", "done, but the response was lost here"),
+    STOP("a stop during the retries of", "kept failing here until SIGTERM"),
+    REBALANCE("a rebalance during the retries of", "kept failing here during a rebalance"),
+    PAUSE("a pause until a takeover, just before", "paused here until the takeover"),
+    OVERTAKEN("a later record that overtook", "held here while later records went ahead");
 
-    /** Begins a sentence, and is followed by the name of a call. */
+    /** Is followed by the name of a call. */
     final String subject;
 
-    CallFault(String subject) {
+    /** Stands beside the call in a story. */
+    final String result;
+
+    CallFault(String subject, String result) {
         this.subject = subject;
+        this.result = result;
     }
 
     static Optional<CallFault> named(String word) {

@@ -49,6 +49,14 @@ final class CallSequence {
                 || (background.causeOf(call).filter(answered::contains).isPresent() && !hasKindOf(call));
     }
 
+    /** Returns true for a call that the application would make without the record too, and that can't fetch it. */
+    synchronized boolean isIdlePoll(Call call) {
+        return background.includes(call)
+                && !containsId(call.content())
+                && !connectionsInUse.contains(call.connection())
+                && background.causeOf(call).filter(answered::contains).isEmpty();
+    }
+
     boolean isLateWork(Call call) {
         return isForOtherRecords.test(call);
     }

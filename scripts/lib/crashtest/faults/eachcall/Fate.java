@@ -8,18 +8,18 @@ import scripts.lib.core.util.Guarantee;
 /** What became of the record in one cell. */
 enum Fate {
     ONCE("ok", "stored once", ""),
-    LOST("lost", "lost", "loses the record"),
-    PARTIAL("partial", "in one output only", "leaves the record in only one of the outputs"),
-    DUPLICATED("", "", "repeats the record"),
-    REORDERED("order", "out of order", "puts the record behind a later one of its key"),
-    STALLED("stalled", "stalled", "stalls the application"),
+    LOST("lost", "lost", "was lost by"),
+    PARTIAL("partial", "in one output only", "was left in only one of the outputs by"),
+    DUPLICATED("", "", "was repeated by"),
+    REORDERED("order", "out of order", "was put behind a later record of its key by"),
+    STALLED("stalled", "stalled", "was the last record before a stall, which followed"),
     DEAD_LETTER("dead", "dead-lettered", ""),
     NOT_ACCEPTED("refused", "not accepted", ""),
     UNKNOWN("?", "not traceable without IDs", ""),
     NOT_REACHED("", "not reached", ""),
     SKIPPED("", "skipped", "");
 
-    /** Completes a sentence about the fault, if this fate can fail a run. */
+    /** Stands between the record and the fault in a sentence, if this fate can fail a run. */
     final String effect;
 
     private final String shortText;

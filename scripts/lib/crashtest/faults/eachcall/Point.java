@@ -24,6 +24,11 @@ record Point(String target, Optional<String> label, int occurrence) {
         return target + ": " + describe() + (occurrence > 1 && label.isPresent() ? " (" + occurrence + ")" : "");
     }
 
+    /** Returns a name that doesn't depend on the calls before this one. */
+    String genericName() {
+        return target + ": " + label.orElse("unnamed call");
+    }
+
     boolean goesToKafka() {
         return target.equals(Call.KAFKA);
     }

@@ -3,51 +3,84 @@ package scripts.lib.crashtest.faults.eachcall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.core.cli.Await;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.stacks.ThreadState;
+import scripts.lib.crashtest.stacks.Wait;
+import scripts.lib.crashtest.stacks.Waiters;
 
 /** The trials in which a call fails once. */
 final class SingleFailures {
     private SingleFailures() {}
 
+    /** The instance's calls are held for a moment before it is killed, so that a thread dump can show who made them. */
     static final class Crash extends Trial {
         private static final Duration RESPONSE_TIME = Duration.ofMillis(500);
 
+        private final Set<Wait> otherHeldCalls = ConcurrentHashMap.newKeySet();
+        private volatile Wait heldCall = Wait.UNKNOWN;
         private volatile boolean isDead;
 
         Crash(Stage stage, SingleRecords records) {
             super(stage, records);
         }
 
-        @Override
-        public Treatment onHit(Call call) {
-            awaitEarlyResponse();
-            callerOf(call).killAtOnce();
-            return Treatment.Plain.DISCARD;
+        private static Wait kindOf(Call call) {
+            if (!call.target().equals(Call.KAFKA)) {
+                return Wait.DEPENDENCY;
+            }
+            return call.label().equals(Optional.of(KafkaCall.COMMIT)) ? Wait.KAFKA_COMMIT : Wait.KAFKA_WRITE;
         }
 
-        /** An application that responds without waiting for the held call must get the time to send its response. */
-        private void awaitEarlyResponse() {
-            InputProgress progress = stage.input().progress();
-            try {
-                Await.within(RESPONSE_TIME, () -> !progress.hasRequests || progress.isCommitted(progress.fed() - 1));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+        /** Either way, the server never gets the call, and the application gets no error. */
+        private static Treatment holdForEver(Call call) {
+            return kindOf(call) == Wait.DEPENDENCY
+                    ? new Treatment.Hold(new CompletableFuture<>())
+                    : Treatment.Plain.DISCARD;
+        }
+
+        @Override
+        public Treatment onHit(Call call) {
+            heldCall = kindOf(call);
+            callerOf(call).markForCrash();
+            return holdForEver(call);
         }
 
         @Override
         public Treatment afterHit(Call hit, Call later) {
-            return later.instance() == hit.instance() && !isDead ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
+            if (later.instance() != hit.instance() || isDead) {
+                return Treatment.Plain.FORWARD;
+            }
+            otherHeldCalls.add(kindOf(later));
+            return holdForEver(later);
+        }
+
+        /** A poller that waited too would make the thread dump ambiguous. */
+        @Override
+        public Treatment onIdlePoll(Call hit, Call poll) {
+            return Treatment.Plain.FORWARD;
         }
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
+            // An application that responds without waiting for the held call must get the time to send its response.
+            InputProgress progress = stage.input().progress();
+            clock.within(RESPONSE_TIME, () -> !progress.hasRequests || progress.isCommitted(hit.input()));
+
+            List<ThreadState> threads = hit.caller().dumpThreads();
+            Waiters waiters = new Waiters(threads, heldCall, Set.copyOf(otherHeldCalls));
             hit.caller().crash();
             isDead = true;
+            if (waiters.line().isPresent() || waiters.isNobodyWaiting()) {
+                stage.record(new Evidence.CallSite(hit.callNumber(), waiters.line()));
+            }
             stage.restartAfterCrash(List.of(hit.caller()));
             return Optional.empty();
         }

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
+import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
@@ -138,9 +139,12 @@ final class SingleRecords {
     private boolean awaitCommits() throws Exception {
         // The application may have exited because of an error.
         clock.within(clock.timeouts().patience(), () -> !stage.instances().isAnyStarting());
-        return clock.within(
-                AppTimeouts.max(MIN_COMMIT_WAIT, clock.timeouts().commitDelay().multipliedBy(2)),
-                () -> IntStream.range(progress.committedPrefix(), progress.fed())
-                        .allMatch(this::isCommitted));
+        try (Hook wait = clock.awaited().begin("the application's commit")) {
+            return clock.within(
+                    AppTimeouts.max(
+                            MIN_COMMIT_WAIT, clock.timeouts().commitDelay().multipliedBy(2)),
+                    () -> IntStream.range(progress.committedPrefix(), progress.fed())
+                            .allMatch(this::isCommitted));
+        }
     }
 }

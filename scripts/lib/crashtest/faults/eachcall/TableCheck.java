@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.calls.Call;
@@ -41,17 +40,15 @@ final class TableCheck implements HistoryCheck {
                     .count();
             findings.add(new Finding.FurtherFaults(Math.max(0, tested - 1)));
             for (CallFault fault : CallFault.values()) {
-                Stream.of(Fate.values())
-                        .filter(fate -> fate.fails(guarantee))
-                        .flatMap(fate -> explain(rows, fault, fate).stream())
-                        .forEach(text -> findings.add(new Finding.Cause(period.number, text)));
-                rows.stream()
-                        .filter(row -> !row.call().equals(Call.BEGIN))
-                        .filter(row -> row.cell(fault)
-                                .filter(cell -> cell.fate().fails(guarantee))
-                                .isPresent())
-                        .forEach(row -> findings.add(
-                                new Finding.RepeatStep(period.number, CallStep.text(fault, reader.nameOf(row)))));
+                for (Row row : rows) {
+                    Optional<CallTable.Cell> failed =
+                            row.cell(fault).filter(cell -> cell.fate().fails(guarantee));
+                    failed.ifPresent(cell -> findings.add(
+                            new CellStory(history, period, row, cell, reader.inputOf(row, fault)).toCause()));
+                    if (failed.isPresent() && !row.call().equals(Call.BEGIN)) {
+                        findings.add(new Finding.RepeatStep(period.number, CallStep.text(fault, reader.nameOf(row))));
+                    }
+                }
             }
             if (!having(rows, CallFault.PAUSE, Fate.REORDERED).isEmpty()) {
                 findings.add(new Finding.Failure(
@@ -70,36 +67,6 @@ final class TableCheck implements HistoryCheck {
                 .filter(row ->
                         row.cell(fault).filter(cell -> cell.fate() == fate).isPresent())
                 .toList();
-    }
-
-    private static Optional<String> explain(List<Row> rows, CallFault fault, Fate fate) {
-        List<Row> affected = having(rows, fault, fate);
-        if (affected.isEmpty()) {
-            return Optional.empty();
-        }
-
-        String subject = fault == CallFault.CRASH
-                ? "A crash " + describeSpan(rows, affected)
-                : fault.subject + " "
-                        + affected.stream().map(TableCheck::nameOf).collect(Collectors.joining(" or "));
-        return Optional.of(subject + " " + fate.effect + ".");
-    }
-
-    /** Describes the first consecutive crash points among the affected ones. */
-    private static String describeSpan(List<Row> rows, List<Row> affected) {
-        int first = rows.indexOf(affected.get(0));
-        int last = first;
-        while (last + 1 < rows.size() && affected.contains(rows.get(last + 1))) {
-            last++;
-        }
-        return first == 0
-                ? "before " + nameOf(rows.get(last))
-                : "between " + nameOf(rows.get(first - 1)) + " and " + nameOf(rows.get(last));
-    }
-
-    /** The number tells equal calls apart, such as the commits of two transactions. */
-    private static String nameOf(Row row) {
-        return "call " + row.number() + " (" + row.name() + ")";
     }
 
     private static List<Finding> describeCoverage(History history, List<Row> rows) {

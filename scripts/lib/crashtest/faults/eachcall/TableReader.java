@@ -49,6 +49,17 @@ final class TableReader {
         return plan.calls().get(plan.numbers().indexOf(row.number()));
     }
 
+    /** The cell must have had a record. */
+    int inputOf(CallTable.Row row, CallFault fault) {
+        return find(row.number(), fault).flatMap(TestedCell::input).orElseThrow();
+    }
+
+    private Optional<TestedCell> find(int number, CallFault fault) {
+        return cells.stream()
+                .filter(cell -> cell.number() == number && cell.fault() == fault)
+                .findFirst();
+    }
+
     List<CallTable.Row> rows() {
         return IntStream.range(0, plan.calls().size()).mapToObj(this::row).toList();
     }
@@ -68,9 +79,7 @@ final class TableReader {
     }
 
     private CallTable.Cell cell(int number, CallFault fault) {
-        Optional<TestedCell> tested = cells.stream()
-                .filter(cell -> cell.number() == number && cell.fault() == fault)
-                .findFirst();
+        Optional<TestedCell> tested = find(number, fault);
         Optional<Gap> gap = tested.isEmpty()
                 ? Optional.of(Gap.ENDED_EARLY)
                 : tested.get().gap().flatMap(Gap::named);

@@ -10,6 +10,7 @@ import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 
 /** Learns the calls for one record, and then tests the selected cells, with a new record for each. */
 final class TableRun {
@@ -25,6 +26,7 @@ final class TableRun {
     private final Selection selection;
     private final SingleRecords records;
     private final CallSurvey survey;
+    private final TableProgress progress;
     private final Set<Point> unreached = new HashSet<>();
     private List<Point> points;
     private boolean hasHit;
@@ -34,6 +36,7 @@ final class TableRun {
         this.selection = selection;
         records = new SingleRecords(stage);
         survey = new CallSurvey(stage, records);
+        progress = new TableProgress(stage);
     }
 
     void run() throws Exception {
@@ -56,9 +59,20 @@ final class TableRun {
             stage.record(new PointLimit(tested.size(), selected.size()));
         }
 
+        for (Point point : points) {
+            stage.record(new Evidence.UsualCall(
+                    numberOf(point),
+                    hide(point.genericName()),
+                    survey.continuesTransaction(point),
+                    survey.belongsToPoller(point)));
+        }
+
         boolean lacksRecords = points.isEmpty() && !records.hasSpare(1);
         for (CallFault fault : selection.faults()) {
             for (Point point : tested) {
+                if (progress.isOver()) {
+                    return;
+                }
                 Optional<Gap> obstacle = findObstacle(fault, point);
                 lacksRecords |= fault == selection.faults().get(0) && obstacle.equals(Optional.of(Gap.FEW_RECORDS));
                 if (obstacle.isPresent()) {
@@ -67,6 +81,7 @@ final class TableRun {
                     test(fault, point);
                 }
             }
+            progress.endColumn(fault);
         }
         if (lacksRecords) {
             stage.record(new Entry.Missed("the input file had too few records"));
@@ -151,6 +166,7 @@ final class TableRun {
             input = stage.input().progress().fed();
             if (tryHit(fault, point)) {
                 hasHit = true;
+                progress.endCell(fault, numberOf(point), hide(point.name()), input);
                 return;
             }
         }
@@ -166,32 +182,38 @@ final class TableRun {
         Trial trial = newTrial(fault);
         Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, clock.time());
 
-        Optional<Trial.Hit> hit;
-        try (Hook hook = stage.calls().intercept(trap)) {
-            records.feed(1);
-            clock.within(clock.timeouts().patience(), () -> trap.hasFired() || records.isCommitted(input));
-            clock.within(records.handlingTime(), trap::hasFired);
-            hit = trap.disarm().map(call -> new Trial.Hit(input, trial.callerOf(call), trap));
-            if (hit.isPresent()) {
-                follow(trial, hit.get(), fault, point);
-            }
-        } finally {
-            trap.disarm();
-            trial.release();
-        }
-
-        if (hit.isPresent()) {
-            trial.recover(hit.get());
-
-            // A poller may still repeat its work. It has finished once it publishes another record.
-            if (survey.belongsToPoller(point) && records.hasSpare(MAX_POINTS)) {
+        try (Hook hook = stage.calls().intercept(new CallTrace(stage, trap, records.background, points))) {
+            Optional<Trial.Hit> hit;
+            try {
                 records.feed(1);
+                clock.within(clock.timeouts().patience(), () -> trap.hasFired() || records.isCommitted(input));
+                clock.within(records.handlingTime(), trap::hasFired);
+                hit = trap.disarm().map(call -> new Trial.Hit(input, numberOf(point), trial.callerOf(call), trap));
+                if (hit.isPresent()) {
+                    follow(trial, hit.get(), fault, point);
+                }
+            } finally {
+                trap.remove();
+                trial.release();
+            }
+
+            if (hit.isPresent()) {
+                recover(trial, hit.get(), point);
+            } else {
                 records.settle();
             }
-        } else {
+            return hit.isPresent();
+        }
+    }
+
+    private void recover(Trial trial, Trial.Hit hit, Point point) throws Exception {
+        trial.recover(hit);
+
+        // A poller may still repeat its work. It has finished once it publishes another record.
+        if (survey.belongsToPoller(point) && records.hasSpare(MAX_POINTS)) {
+            records.feed(1);
             records.settle();
         }
-        return hit.isPresent();
     }
 
     /** If the application fails meanwhile, the history must still say in which cell. */

@@ -20,6 +20,11 @@ final class Trap implements Interceptor {
         default Treatment afterHit(Call hit, Call later) {
             return Treatment.Plain.FORWARD;
         }
+
+        /** Sees a later call that can't concern the record. */
+        default Treatment onIdlePoll(Call hit, Call poll) {
+            return afterHit(hit, poll);
+        }
     }
 
     private final CallSequence sequence;
@@ -34,6 +39,7 @@ final class Trap implements Interceptor {
     private volatile Optional<Call> hit = Optional.empty();
     private volatile boolean hasSeenOtherWork;
     private boolean isArmed = true;
+    private boolean isRemoved;
 
     Trap(CallSequence sequence, Predicate<Point> isTarget, Action action, Background background, RunClock clock) {
         this.sequence = sequence;
@@ -50,12 +56,15 @@ final class Trap implements Interceptor {
 
     @Override
     public synchronized Treatment treat(Call call) {
+        if (isRemoved) {
+            return Treatment.Plain.FORWARD;
+        }
         if (hit.isPresent()) {
             if (!background.includes(call) && !call.target().equals(Call.KAFKA)) {
                 hasSeenOtherWork |= !call.endsTransaction() && !call.beginsTransaction() && !sequence.isLateWork(call);
                 waitingSinceNanos.put(call.connection(), clock.nanoTime());
             }
-            return action.afterHit(hit.get(), call);
+            return sequence.isIdlePoll(call) ? action.onIdlePoll(hit.get(), call) : action.afterHit(hit.get(), call);
         }
         if (!isArmed || sequence.add(call).filter(isTarget).isEmpty()) {
             return Treatment.Plain.FORWARD;
@@ -82,6 +91,11 @@ final class Trap implements Interceptor {
     synchronized Optional<Call> disarm() {
         isArmed = false;
         return hit;
+    }
+
+    /** From now on, every call is forwarded. */
+    synchronized void remove() {
+        isRemoved = true;
     }
 
     /** Returns true if the application has called a dependency for some record since the hit. */

@@ -188,14 +188,19 @@ class JUnitReportTest {
     }
 
     @Test
-    void rejectsUnrelatedFileAndMissingDirectory() throws Exception {
+    void rejectsUnrelatedFileAndCreatesMissingDirectory() throws Exception {
         Files.writeString(junit.file, "{\"ledger\":2}");
         Cli.Exit exit = assertThrows(Cli.Exit.class, junit::requireUsable);
 
         assertEquals(Cli.USAGE, exit.code);
 
-        junit.file = directory.resolve("no/verdict.xml");
+        junit.file = junit.file.resolve("verdict.xml");
 
-        assertThrows(Cli.Exit.class, junit::requireUsable);
+        assertEquals(Cli.USAGE, assertThrows(Cli.Exit.class, junit::requireUsable).code);
+
+        junit.file = directory.resolve("new/verdict.xml");
+        junit.requireUsable();
+
+        assertTrue(Files.isDirectory(directory.resolve("new")));
     }
 }

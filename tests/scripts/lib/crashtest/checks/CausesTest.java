@@ -10,7 +10,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.faults.badrecords.FedBadRecord;
+import scripts.lib.crashtest.faults.dependencies.DependencyUse;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 
@@ -50,6 +52,18 @@ class CausesTest {
         }
 
         assertCause(history.add(crashAt(4)), advice);
+    }
+
+    /** An outbox commits before it writes on purpose. */
+    @Test
+    void anApplicationWithADatabaseIsNotAdvisedToWaitForItsWrites() {
+        Event verdict = losingD()
+                .add(new DependencyUse("db", "localhost:5432", true))
+                .add(crashAt(4))
+                .drain()
+                .judge();
+
+        assertTrue(verdict.list("causes").get(0).toString().endsWith("the output for offset 3."), verdict.toString());
     }
 
     @Test

@@ -28,6 +28,7 @@ import scripts.lib.crashtest.faults.eachcall.TestedPoint;
 import scripts.lib.crashtest.faults.process.WriteHold;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.run.Families;
 
@@ -209,7 +210,51 @@ class JudgementTest {
     void aCrashLoopFailsOnceARecordWasHandled(int unhandled, String text) {
         Entry loop = new Entry.Stall(Entry.StallKind.CRASH_LOOP, 10_000, 2 - unhandled, unhandled, true);
 
-        assertSays(ids("out").feed(2).add(loop).judge(Entry.Ending.ABORTED), "text", text);
+        PlantedHistory history = ids("out").feed(2).write("out", unhandled == 1 ? "a" : "other");
+
+        assertSays(history.add(loop).judge(Entry.Ending.ABORTED), "text", text);
+    }
+
+    /** The run feeds further records after it has noticed the stall, and those aren't among the unhandled ones. */
+    @Test
+    void aStallBeforeAnyRecordWasHandledIsIncomplete() {
+        Entry stall = new Entry.Stall(Entry.StallKind.STUCK, 75_000, 0, 2, true);
+
+        assertSays(ids("out").feed(9).add(stall).judge(Entry.Ending.ABORTED), "text", "INCOMPLETE: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, add --output prices", "false, pass --input prices"})
+    void anIncompleteRunSaysWhatTheTrafficShows(boolean askedForInput, String advice) {
+        Entry symptoms =
+                new Evidence.Symptoms(List.of("prices"), askedForInput, List.of("db"), List.of(9092), List.of(5432));
+
+        Event verdict = ids("out").add(symptoms).judge(Entry.Ending.ABORTED);
+
+        for (String text :
+                List.of(advice, "--create-topic prices", "Pass {db}", "--listen 9092", "port 5432 refused")) {
+            assertSays(verdict, "causes", text);
+        }
+        assertEquals(
+                List.of(), ids("out").periods(1, "a", "b").add(symptoms).judge().list("causes"));
+    }
+
+    @Test
+    void anInterruptedRunKeepsTheCountsOfItsFinishedRows() {
+        Event verdict = ids("out").periods(2, "a b", "d").feed(2).judge(Entry.Ending.INTERRUPTED);
+
+        assertSays(verdict, "text", "INTERRUPTED: ");
+        assertEquals("incomplete", verdict.text("verdict"));
+        assertEquals(1, verdict.objects("faults").get(1).whole("lost"));
+        assertFalse(verdict.objects("faults").get(2).has("lost"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c, true", "d, false"})
+    void lateOutputIsSuggestedOnlyIfNoLaterRecordHasArrived(String arrived, boolean isSuggested) {
+        Event verdict = ids("out").periods(2, "a b", arrived).judge();
+
+        assertEquals(isSuggested, verdict.list("notes").toString().contains("--output-delay"), verdict.toString());
     }
 
     @Test
@@ -373,7 +418,7 @@ class JudgementTest {
                 verdict.objects("crashPoints").stream()
                         .map(point -> point.text("result"))
                         .toList());
-        assertSays(verdict, "causes", "between call 1 (db: COMMIT) and call 2 (Kafka: write to out) loses the record");
+        assertSays(verdict, "causes", "ID c was lost by a crash before call 2 (Kafka: write to out).");
         assertSays(verdict, "notes", "only the first 4 of 30 calls");
     }
 

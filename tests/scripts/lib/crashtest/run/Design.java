@@ -64,6 +64,7 @@ final class Design {
     InputThrottle.Rate rate = new InputThrottle.Rate(20, false);
 
     int instances = 1;
+    boolean failsFast;
     Optional<Integer> keys = Optional.empty();
 
     boolean hasDatabase;
@@ -122,7 +123,8 @@ final class Design {
                         false),
                 new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
                 instances,
-                new RunPlan.Limits(Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay),
+                new RunPlan.Limits(
+                        Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay, failsFast),
                 new RunPlan.Servers(hasDatabase ? List.of("db") : List.of(), false, Optional.empty(), false),
                 Secrets.in(List.of(), Map.of()));
     }

@@ -59,12 +59,12 @@ class SimulatedFaultsTest {
         "COMMITS_FIRST, crash app after commit, committed offset",
         "DOES_NOT_WAIT, crash app with writes held, before Kafka had acknowledged",
         "IGNORES_ERRORS, refuse produce with INVALID_RECORD once, Kafka rejected the output",
-        "IGNORES_ERRORS, down db for 3s, If a call to a dependency fails",
-        "IGNORES_ERRORS, reset db, If a call to a dependency fails",
-        "IGNORES_ERRORS, hang db for 3s, If a call to a dependency fails",
-        "IGNORES_ERRORS, drop db responses, If a call to a dependency fails",
+        "IGNORES_ERRORS, down db for 3s, without sending any output",
+        "IGNORES_ERRORS, reset db, without sending any output",
+        "IGNORES_ERRORS, hang db for 3s, without sending any output",
+        "IGNORES_ERRORS, drop db responses, without sending any output",
         "DROPS_BATCH, feed tombstone, only one record was bad",
-        "MARKS_FIRST, crash app at each call, between call 1 (db: INSERT) and call 2 (Kafka: write to out) loses"
+        "MARKS_FIRST, crash app at each call, lost by a crash before call 2 (Kafka: write to out)"
     })
     void aLossIsFoundInTheRowOfItsFault(Bug bug, String step, String cause) throws Exception {
         design.bug = bug;

@@ -1,11 +1,13 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.stacks.ThreadState;
 
 /** One instance of a simulated application. It restarts itself after an exit, as the supervisor would. */
 final class SimulatedInstance implements Instance {
@@ -92,6 +94,11 @@ final class SimulatedInstance implements Instance {
 
     @Override
     public void markForCrash() {}
+
+    @Override
+    public List<ThreadState> dumpThreads() {
+        return List.of();
+    }
 
     @Override
     public void killAtOnce() {

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,6 +20,7 @@ import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.run.Design.Bug;
 import scripts.lib.crashtest.run.Design.Shape;
 import scripts.lib.faults.wire.WireRequest;
@@ -86,6 +89,7 @@ final class SimulatedService {
         finished = design.commitIntervalMs < 0 ? finished : kafka.committed.clone();
         positions = finished.clone();
         work.clear();
+        waitingCalls.clear();
         failingInput = OptionalInt.empty();
         isBlocked = false;
         hasExited = false;
@@ -97,6 +101,7 @@ final class SimulatedService {
 
     void onSigterm() {
         if (design.bug == Bug.COMMITS_AT_STOP) {
+            recordCommit(positions);
             storeOffsets(positions);
         }
     }
@@ -143,9 +148,14 @@ final class SimulatedService {
             if (!group.isOwner(number, partition) || pausedPartitions.get(partition)) {
                 continue;
             }
+            long first = positions[partition];
             for (int taken = 0; taken < MAX_BATCH && indexAt(partition) < kafka.inputs.count(); taken++) {
                 batch.add(indexAt(partition));
                 positions[partition]++;
+            }
+            if (positions[partition] > first) {
+                history.accept(new Evidence.Delivery(
+                        number, SimulatedKafka.INPUT, partition, first, positions[partition] - 1));
             }
         }
         if (batch.isEmpty()) {
@@ -301,6 +311,7 @@ final class SimulatedService {
             return true;
         }
 
+        recordCommit(offsets);
         Treatment treatment = state.calls.treat(KafkaCall.commit(number));
         isBlocked = treatment == Treatment.Plain.DISCARD;
         if (treatment instanceof Treatment.Hold hold) {
@@ -313,6 +324,13 @@ final class SimulatedService {
             storeOffsets(offsets);
         }
         return true;
+    }
+
+    private void recordCommit(long[] offsets) {
+        Map<String, Long> named = ownPartitions()
+                .boxed()
+                .collect(Collectors.toMap(own -> SimulatedKafka.INPUT + "-" + own, own -> offsets[own]));
+        history.accept(new Entry.Commit(number, "group", named, state.clock.now()));
     }
 
     private IntStream ownPartitions() {

@@ -71,7 +71,9 @@ class SimulatedTableTest {
 
         assertEquals("once once once once stalled ended-early ended-early", row(verdict, "INSERT"));
         assertEquals("fail", verdict.text("verdict"));
-        assertTrue(verdict.list("causes").toString().contains("A rebalance during the retries of call 1"));
+        assertTrue(verdict.list("causes")
+                .toString()
+                .contains("a stall, which followed a rebalance during the retries of call 1"));
     }
 
     @Test

@@ -42,6 +42,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     /** The number of input records at the end of each period that has drained. */
     final List<Integer> periodEnds = new ArrayList<>();
 
+    final List<String> messages = new ArrayList<>();
     boolean hasStalled;
 
     private final Design design;
@@ -77,7 +78,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
         app.record(new Entry.End(
                 problem.isEmpty() ? Entry.Ending.COMPLETE : Entry.Ending.ABORTED,
                 app.feeder().count(),
-                problem.filter(reason -> !loop.hasFailedWithoutFault()),
+                problem.filter(reason -> !loop.isEndExplained()),
                 List.of()));
         app.history().all(Entry.PeriodEnd.class).forEach(end -> periodEnds.add(end.inputs()));
         while (problem.isEmpty() && ReferenceCheck.needsReference(app.history())) {
@@ -218,5 +219,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     public void watchCluster(boolean isClosely) {}
 
     @Override
-    public void say(String line) {}
+    public void say(String line) {
+        messages.add(line);
+    }
 }

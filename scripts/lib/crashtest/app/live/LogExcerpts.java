@@ -1,0 +1,64 @@
+package scripts.lib.crashtest.app.live;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.logs.LogErrors;
+import scripts.lib.crashtest.logs.LogFile;
+
+/** Remembers how long the logs were at each fault, so that it can later quote the lines about one record. */
+final class LogExcerpts {
+    private static final int MAX_LINES = 5;
+
+    /** The sizes of the logs just before the input record with this index was fed. */
+    private final NavigableMap<Integer, Map<LogFile, Long>> sizesByInput = new ConcurrentSkipListMap<>();
+
+    private final Supplier<List<LogFile>> logs;
+
+    LogExcerpts(Supplier<List<LogFile>> logs) {
+        this.logs = logs;
+    }
+
+    void mark(int nextInput) {
+        sizesByInput.put(nextInput, logs.get().stream().collect(Collectors.toMap(log -> log, LogFile::size)));
+    }
+
+    /** Call this if a log has been rewritten. */
+    void forgetMarks() {
+        sizesByInput.clear();
+    }
+
+    Evidence.LogExcerpt quote(int input, String id) {
+        Optional<Map<LogFile, Long>> starts =
+                Optional.ofNullable(sizesByInput.floorEntry(input)).map(Map.Entry::getValue);
+        Map<LogFile, Long> ends = Optional.ofNullable(sizesByInput.higherEntry(input))
+                .map(Map.Entry::getValue)
+                .orElse(Map.of());
+        Pattern wholeId = Pattern.compile("(?<!\\d)" + Pattern.quote(id) + "(?!\\d)");
+
+        List<String> lines = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
+        for (LogFile log : logs.get()) {
+            long start = starts.map(sizes -> sizes.getOrDefault(log, 0L)).orElse(0L);
+            log.lines(start, Long.MAX_VALUE)
+                    .filter(wholeId.asPredicate().and(line -> !line.isBlank()))
+                    .limit(MAX_LINES - lines.size())
+                    .map(log::toShown)
+                    .forEach(lines::add);
+            if (starts.isPresent()) {
+                LogErrors.in(log.lines(start, ends.getOrDefault(log, Long.MAX_VALUE))).stream()
+                        .filter(error -> !error.isWarning())
+                        .limit(1)
+                        .forEach(error -> errors.add(log.toShown(error.message())));
+            }
+        }
+        return new Evidence.LogExcerpt(input, lines, errors.stream().findFirst());
+    }
+}

@@ -1,0 +1,65 @@
+package scripts.lib.crashtest.history;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The entries that explain a verdict, but never change it. They follow the rules of {@link Entry}. */
+public final class Evidence {
+    private Evidence() {}
+
+    /** A fetch response has carried these offsets of an input partition to an instance. */
+    @Op("delivery")
+    public record Delivery(int instance, String topic, int partition, long first, long last) implements Entry {}
+
+    /**
+     * One of the calls that the application makes for a record without a fault.
+     *
+     * @param continuesTransaction true if the call directly follows another statement of its transaction
+     * @param background true if the call comes after a poll has fetched the record from a dependency
+     */
+    @Op("usual-call")
+    public record UsualCall(int number, String name, boolean continuesTransaction, boolean background)
+            implements Entry {}
+
+    /** A single input record is fed, and its calls are recorded until the next such entry. */
+    @Op("focus")
+    public record Focus(int input) implements Entry {}
+
+    public enum CallResult {
+        /** The call went to the server. */
+        DONE,
+        FAILED,
+        /** The fault was aimed at this call. */
+        HIT,
+        /** The call may belong to this record or to a later one. */
+        AMBIGUOUS
+    }
+
+    @Op("record-call")
+    public record RecordCall(int input, int instance, String name, CallResult result) implements Entry {}
+
+    /** @param line is empty if a thread dump has shown that no thread was waiting for the call with this number */
+    @Op("call-site")
+    public record CallSite(int number, Optional<String> line) implements Entry {}
+
+    /** The application's log lines that contain a record's ID, and the first error after the record's fault. */
+    @Op("log-excerpt")
+    public record LogExcerpt(int input, List<String> lines, Optional<String> error) implements Entry {}
+
+    /**
+     * What may have kept the application from working.
+     *
+     * @param missingTopics the topics that it asked for, and that don't exist
+     * @param askedForInput false if it never named its input topic in a request
+     * @param closedKafkaPorts the local ports on which its log says that no broker answered
+     * @param closedPorts the same for other servers
+     */
+    @Op("symptoms")
+    public record Symptoms(
+            List<String> missingTopics,
+            boolean askedForInput,
+            List<String> unusedDependencies,
+            List<Integer> closedKafkaPorts,
+            List<Integer> closedPorts)
+            implements Entry {}
+}

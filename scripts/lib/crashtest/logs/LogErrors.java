@@ -1,0 +1,125 @@
+package scripts.lib.crashtest.logs;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the errors in plain logs, in JSON logs, and in the stack traces of Java, Python and Node.js. */
+public final class LogErrors {
+    /** An error that occurs several times. The example is its first occurrence. */
+    public record Frequency(LogError example, int count) {}
+
+    private static final int MAX_LINE_LENGTH = 2_000;
+
+    private static final Pattern EXCEPTION =
+            Pattern.compile("(?:Exception in thread \"[^\"]*\" |(?<cause>Caused by: ))?"
+                    + "(?<text>(?:[\\w$]++\\.)*+[\\w$]*(?:Exception|Error|Throwable)(?: \\[\\w+])?(?::.*)?|panic: .*)");
+
+    /** librdkafka begins a line with its level as a number, and glog begins one with a letter. */
+    private static final Pattern LEVEL =
+            Pattern.compile("\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?))\\b|^%[0-3]\\|[\\d.]+\\|"
+                    + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?:error|fatal):|\\[(?:error|fatal)])");
+
+    /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */
+    private static final String MESSAGE_PREFIX = "^[\\s:|\\]-]*(\\d+ --- .*? : )?";
+
+    private static final int MAX_LEVEL_POSITION = 120;
+    private static final Pattern FRAME = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ |File \"|Suppressed: ).*");
+    private static final Pattern PYTHON_CHAIN =
+            Pattern.compile("During handling of the above exception.*|The above exception was the direct cause.*");
+
+    private final List<LogError> errors = new ArrayList<>();
+
+    /** Is true while further lines may still describe the latest error. */
+    private boolean isOpen;
+
+    private boolean hasException;
+    private boolean isInTraceback;
+    private boolean isChained;
+    private boolean awaitsDescription;
+
+    private LogErrors() {}
+
+    public static List<LogError> in(Stream<String> lines) {
+        LogErrors parser = new LogErrors();
+        lines.forEach(line -> JsonLogLine.toPlainLines(line).forEach(parser::add));
+        return parser.errors;
+    }
+
+    /** Returns the most frequent kind first. Warnings count only if there is no error. */
+    public static List<Frequency> byFrequency(List<LogError> errors) {
+        boolean hasError = errors.stream().anyMatch(error -> !error.isWarning());
+        Map<String, Frequency> byKind = new LinkedHashMap<>();
+        errors.stream()
+                .filter(error -> !hasError || !error.isWarning())
+                .forEach(error -> byKind.merge(
+                        error.kind(),
+                        new Frequency(error, 1),
+                        (known, further) -> new Frequency(known.example, known.count + 1)));
+        return byKind.values().stream()
+                .sorted(Comparator.comparing(Frequency::count).reversed())
+                .toList();
+    }
+
+    static boolean isFrame(String line) {
+        return FRAME.matcher(line).matches();
+    }
+
+    private void add(String wholeLine) {
+        String line = wholeLine.substring(0, Math.min(wholeLine.length(), MAX_LINE_LENGTH));
+        if (line.isBlank() || isFrame(line) || (isInTraceback && line.startsWith(" "))) {
+            return;
+        }
+
+        Matcher exception = EXCEPTION.matcher(line);
+        if (isInTraceback) {
+            isInTraceback = false;
+            // In a chain, Python prints the root cause first.
+            if (!isChained) {
+                addException(line, false);
+            }
+            isChained = false;
+        } else if (line.endsWith("Traceback (most recent call last):")) {
+            isInTraceback = true;
+        } else if (PYTHON_CHAIN.matcher(line).matches()) {
+            isChained = hasException;
+        } else if (exception.matches()) {
+            addException(exception.group("text"), exception.group("cause") != null);
+        } else {
+            addText(line);
+        }
+    }
+
+    private void addException(String message, boolean isCause) {
+        boolean continuesLatest = isCause ? hasException : isOpen && !hasException;
+        String context = continuesLatest ? errors.remove(errors.size() - 1).context() + "\n" : "";
+        errors.add(new LogError(message.strip(), context + message, false));
+        isOpen = true;
+        hasException = true;
+    }
+
+    /** Spring Boot explains a failed start under a banner, instead of printing a stack trace. */
+    private void addText(String line) {
+        Matcher level = LEVEL.matcher(line);
+        if (awaitsDescription) {
+            awaitsDescription = false;
+            errors.remove(errors.size() - 1);
+            String message = "The application failed to start: " + line.strip();
+            errors.add(new LogError(message, message, false));
+        } else if (line.equals("Description:") && !errors.isEmpty()) {
+            awaitsDescription = true;
+        } else if (level.find() && level.start() < MAX_LEVEL_POSITION && !line.startsWith("Fatal Python error")) {
+            String message = line.substring(level.end()).replaceFirst(MESSAGE_PREFIX, "");
+            errors.add(new LogError(message.isBlank() ? line : message.strip(), line, level.group("warning") != null));
+            isOpen = true;
+            hasException = false;
+        } else {
+            isOpen = false;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package scripts.lib.crashtest.logs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.util.Secrets;
+
+/** The file to which a program prints. Every text that this class returns as a string is masked, but not escaped. */
+public record LogFile(Path path, Secrets secrets) {
+    /** A program in a tight error loop can print gigabytes. */
+    private static final int MAX_READ_BYTES = 4_000_000;
+
+    private static final int TAIL_BYTES = 100_000;
+    private static final int TAIL_LINES = 10;
+    private static final int MAX_SHOWN_LENGTH = 300;
+    private static final int MAX_MASKED_LENGTH = 2_000;
+
+    public long size() {
+        return path.toFile().length();
+    }
+
+    /** Returns the lines between two positions, or the first few megabytes of them. They aren't masked. */
+    public Stream<String> lines(long from, long to) {
+        try (RandomAccessFile in = new RandomAccessFile(path.toFile(), "r")) {
+            byte[] bytes = new byte[(int) Math.max(0, Math.min(Math.min(to, in.length()) - from, MAX_READ_BYTES))];
+            in.seek(from);
+            in.readFully(bytes);
+            return new String(bytes, UTF_8).lines();
+        } catch (IOException e) {
+            return Stream.empty();
+        }
+    }
+
+    /** The first line is left out if it may be cut, because a part of a secret wouldn't be recognized. */
+    private Stream<String> lastLines(int bytes) {
+        long from = Math.max(0, size() - bytes);
+        return lines(from, Long.MAX_VALUE).skip(from == 0 ? 0 : 1);
+    }
+
+    /** Returns the errors in the last few megabytes. */
+    public List<LogError> recentErrors() {
+        return LogErrors.in(lastLines(MAX_READ_BYTES));
+    }
+
+    /** Masks and shortens a line of this file. */
+    public String toShown(String line) {
+        String hidden = secrets.hide(line).replace("\t", "    ").strip();
+        String masked = Secrets.mask(hidden.substring(0, Math.min(hidden.length(), MAX_MASKED_LENGTH)));
+        return masked.length() <= MAX_SHOWN_LENGTH ? masked : masked.substring(0, MAX_SHOWN_LENGTH) + "...";
+    }
+
+    /** Returns the last lines that aren't stack frames. */
+    private List<String> tail() {
+        List<String> lines = lastLines(TAIL_BYTES)
+                .filter(line -> !line.isBlank() && !LogErrors.isFrame(line))
+                .toList();
+        return lines.stream()
+                .skip(Math.max(0, lines.size() - TAIL_LINES))
+                .map(this::toShown)
+                .toList();
+    }
+
+    /** Returns the end of a sentence about a failed command: a colon and the last line, or else a period. */
+    public String lastWords() {
+        return tail().stream()
+                .reduce((first, second) -> second)
+                .map(text -> ": " + text)
+                .orElse(".");
+    }
+
+    /**
+     * Returns the most frequent error and the last one, or else the end of the file, each under a heading. The result
+     * is empty if the program printed nothing.
+     */
+    public List<String> summarize() {
+        List<LogError> errors = recentErrors();
+        List<LogErrors.Frequency> kinds = LogErrors.byFrequency(errors);
+        List<String> lines = new ArrayList<>();
+        if (!kinds.isEmpty()) {
+            LogErrors.Frequency top = kinds.get(0);
+            lines.add("The most frequent " + (top.example().isWarning() ? "warning" : "error") + " in " + path + " ("
+                    + (top.count() == 1 ? "once" : Quantity.of(top.count()) + " times") + "):");
+            lines.add("  " + toShown(top.example().message()));
+        }
+
+        Optional<LogError> last =
+                errors.stream().filter(error -> !error.isWarning()).reduce((first, second) -> second);
+        if (last.isEmpty() && !tail().isEmpty()) {
+            lines.add("The end of " + path + ":");
+            tail().forEach(line -> lines.add("  " + line));
+        } else if (last.isPresent()
+                && !last.get().kind().equals(kinds.get(0).example().kind())) {
+            lines.add("The last error:");
+            lines.add("  " + toShown(last.get().message()));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,125 @@
+package scripts.lib.crashtest.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.analysis.report.Html;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.crashtest.checks.Explanation;
+import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.story.Story;
+
+/** Presents a finding in the terminal, in JUnit, in the HTML report and in JSON. */
+final class FindingTexts {
+    private static final int MAX_NAMED_FAULTS = 6;
+
+    private FindingTexts() {}
+
+    /** @param wrap escapes a sentence, and may break it into lines */
+    static String toText(Explanation finding, UnaryOperator<String> wrap) {
+        if (finding.story().isEmpty()) {
+            return wrap.apply(finding.summary());
+        }
+
+        Story story = finding.story().get();
+        return Stream.of(
+                        Stream.of(wrap.apply(story.headline())),
+                        Stream.of(lines(alignedLines(story))),
+                        sentences(finding).stream().map(wrap),
+                        Stream.of(lines(logLines(finding))))
+                .flatMap(paragraphs -> paragraphs)
+                .filter(paragraph -> !paragraph.isEmpty())
+                .collect(Collectors.joining("\n\n"));
+    }
+
+    private static String lines(List<String> lines) {
+        return lines.stream().map(Cli::printable).collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> alignedLines(Story story) {
+        int width = story.lines().stream()
+                .filter(line -> !line.result().isEmpty())
+                .mapToInt(line -> line.text().length())
+                .max()
+                .orElse(1);
+        return story.lines().stream()
+                .map(line -> String.format(
+                                Locale.ROOT, "%3s  %-" + width + "s  %s", line.number(), line.text(), line.result())
+                        .stripTrailing())
+                .toList();
+    }
+
+    private static List<String> sentences(Explanation finding) {
+        List<String> others = finding.sameStory();
+        int unnamed = others.size() - MAX_NAMED_FAULTS;
+        String sameStory = "The same story fits "
+                + others.stream().limit(MAX_NAMED_FAULTS).collect(Collectors.joining(", "))
+                + (unnamed > 0 ? ", and " + Quantity.of(unnamed, "further fault") : "") + ".";
+        return Stream.of(finding.conclusion(), others.isEmpty() ? "" : sameStory)
+                .filter(sentence -> !sentence.isEmpty())
+                .toList();
+    }
+
+    private static List<String> logLines(Explanation finding) {
+        List<String> lines = new ArrayList<>();
+        finding.log().filter(log -> !log.lines().isEmpty()).ifPresent(log -> {
+            lines.add("The application's log lines with this ID:");
+            log.lines().forEach(line -> lines.add("  " + line));
+        });
+        finding.log()
+                .flatMap(Evidence.LogExcerpt::error)
+                .ifPresent(error -> lines.addAll(List.of("Its first error after the fault:", "  " + error)));
+        return lines;
+    }
+
+    static Html toHtml(Explanation finding) {
+        if (finding.story().isEmpty()) {
+            return Html.of("p", finding.summary());
+        }
+
+        Story story = finding.story().get();
+        Html table = Html.of("table");
+        story.lines().forEach(line -> table.add(toHtml(line)));
+        Html section = Html.of("section")
+                .with("class", "story")
+                .add(Html.of("h2", story.headline()))
+                .add(table);
+        sentences(finding).forEach(sentence -> section.add(Html.of("p", sentence)));
+        return logLines(finding).isEmpty() ? section : section.add(Html.of("pre", lines(logLines(finding))));
+    }
+
+    private static Html toHtml(Story.Line line) {
+        Html row = Html.of("tr").add(Html.of("td", line.number()));
+        if (line.result().isEmpty()) {
+            return row.add(Html.of("td", line.text()).with("colspan", 2).with("class", "note"));
+        }
+        return row.add(Html.of("td", line.text()))
+                .add(Html.of("td", line.result()).with("class", line.result().equals("done") ? "pass" : "fail"));
+    }
+
+    /** The finding must have a story. */
+    static EventFields toJson(Explanation finding) {
+        Story story = finding.story().orElseThrow();
+        EventFields json = new EventFields()
+                .with("headline", story.headline())
+                .with("steps", story.lines().stream().map(FindingTexts::toJson).toList())
+                .with("conclusion", finding.conclusion())
+                .with("sameStory", finding.sameStory())
+                .with("log", finding.log().map(Evidence.LogExcerpt::lines).orElse(List.of()));
+        finding.log().flatMap(Evidence.LogExcerpt::error).ifPresent(error -> json.with("error", error));
+        return json;
+    }
+
+    private static EventFields toJson(Story.Line line) {
+        EventFields json = new EventFields().with("text", line.text());
+        if (!line.number().isEmpty()) {
+            json.with("call", Integer.valueOf(line.number()));
+        }
+        return line.result().isEmpty() ? json : json.with("result", line.result());
+    }
+}

@@ -1,0 +1,134 @@
+package scripts.lib.crashtest.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.PrivateCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RunLock;
+import scripts.lib.crashtest.app.Observation;
+import scripts.lib.crashtest.app.live.AppDirectories;
+import scripts.lib.crashtest.app.live.AppProbe;
+import scripts.lib.crashtest.app.live.AppSession;
+import scripts.lib.crashtest.app.live.AppSetup;
+import scripts.lib.crashtest.checks.Clues;
+import scripts.lib.crashtest.history.HistoryFile;
+import scripts.lib.crashtest.options.CrashTestOptions;
+import scripts.lib.crashtest.options.FoundOptions;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.scenario.ScenarioSettings;
+
+/** Watches an application on a new cluster, and prints the options that fit it. It gives no verdict. */
+public final class Discovery {
+    private static final String OPTIONS_FILE = "crash-test.args";
+
+    private final CrashTestOptions options;
+    private final Cli.Common common;
+    private final Optional<Path> out;
+
+    public Discovery(CrashTestOptions options, Cli.Common common, Optional<Path> out) {
+        this.options = options;
+        this.common = common;
+        this.out = out;
+    }
+
+    /** Returns the exit code, which is 0 only if the options are enough for a test. */
+    @SuppressWarnings("try") // Some resources are only closed.
+    public int run() throws Exception {
+        options.validate();
+        Timeouts timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);
+        AppSetup setup = options.toSetup(timeouts, true, common);
+        Path directory = createDirectory();
+
+        PrivateCluster cluster = PrivateCluster.in(
+                CrashTestRun.clustersDirectory(),
+                timeouts,
+                directory.toAbsolutePath(),
+                common,
+                LabJournal.messages("en"));
+        try (RunLock lock = cluster.reserve();
+                AutoCloseable nodes = cluster::discard;
+                HistoryFile history = new HistoryFile(directory, Families.CODEC)) {
+            common.say("Without --input, crash-test only looks for the options. Starting a Kafka cluster ...");
+            cluster.require(new ScenarioSettings().clusterRequest(options.kafka));
+            cluster.brokerProperties = options.effectiveBrokerProperties();
+            cluster.up(line -> {});
+
+            history.accept(setup.run().header());
+            Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
+            connection.timeout = common.timeout;
+            var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
+            AppSession session = new AppSession(setup, connection, directories, history);
+            try (AutoCloseable application = session::close) {
+                common.say("Starting the application ...");
+                Observation seen = new AppProbe(session, connection).run(line -> common.say("%s", Cli.printable(line)));
+                var found = new FoundOptions(
+                        seen,
+                        options.repeatedOptions(),
+                        options.command(),
+                        setup.run().secrets());
+                explain(seen, found, session);
+                return present(found, directory.resolve(OPTIONS_FILE));
+            }
+        }
+    }
+
+    private Path createDirectory() throws IOException {
+        if (out.isEmpty()) {
+            return OwnFiles.create(Path.of("runs"), LabFolder.name(Clock.systemDefaultZone()));
+        }
+        CrashTestRun.requireUnused(out.get());
+        return Files.createDirectories(out.get());
+    }
+
+    /** An application that rejects the records may still write them to a dead-letter topic. */
+    private void explain(Observation seen, FoundOptions found, AppSession session) throws InterruptedException {
+        List<String> lines = new ArrayList<>(seen.problem().stream().toList());
+        if (!found.isComplete()) {
+            session.describeSymptoms().ifPresent(symptoms -> {
+                lines.addAll(Clues.aboutPorts(symptoms));
+                symptoms.unusedDependencies().forEach(name -> lines.add(Clues.aboutUnused(name)));
+            });
+        }
+        if (!found.isComplete() || session.hasLoggedErrors()) {
+            lines.addAll(session.describeLog());
+        }
+        lines.forEach(line -> common.say("%s", Cli.printable(line)));
+    }
+
+    private int present(FoundOptions found, Path file) throws IOException {
+        Files.write(file, found.lines());
+        if (common.json) {
+            common.emit(
+                    "crash-test-options",
+                    "complete",
+                    found.isComplete(),
+                    "file",
+                    file.toString(),
+                    "lines",
+                    found.lines());
+        } else {
+            found.lines().forEach(line -> common.out.println(Cli.printable(line)));
+            common.out.flush();
+        }
+
+        String next = Invocation.adapt(Invocation.command("crash-test", List.of("@" + file)));
+        common.say(
+                found.isComplete()
+                        ? "Nothing has been tested yet. The options are in %s. To run the test: %s"
+                        : "Nothing has been tested yet. Complete the options in %s, and then run: %s",
+                Cli.printable(file),
+                Cli.printable(next));
+        return found.isComplete() ? Cli.OK : Cli.INCOMPLETE;
+    }
+}

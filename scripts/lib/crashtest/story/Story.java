@@ -1,0 +1,37 @@
+package scripts.lib.crashtest.story;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What happened to one record. No text is escaped.
+ *
+ * @param occasion names the fault in a list of others with the same story
+ */
+public record Story(int input, String headline, String occasion, List<Line> lines, Signature signature) {
+    /** A line without a result is a remark between the calls. */
+    public record Line(String number, String text, String result) {
+        public static Line remark(String text) {
+            return new Line("", text, "");
+        }
+    }
+
+    /**
+     * @param mechanisms those that fit the evidence, or none if no known one does
+     * @param detail is present if the record's own calls are known, and then tells two bugs with one mechanism apart
+     */
+    public record Signature(Set<Mechanism> mechanisms, Optional<String> detail) {
+        public boolean isProved() {
+            return mechanisms.size() == 1;
+        }
+
+        /** Returns true if a story that is at most as precise as this one doesn't show another bug. */
+        public boolean covers(Signature other) {
+            return detail.isPresent() && other.detail.isPresent()
+                    ? equals(other)
+                    : !Collections.disjoint(mechanisms, other.mechanisms);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package scripts.lib.crashtest.app.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.os.ProcessTree;
+import scripts.lib.core.os.Program;
+import scripts.lib.core.util.Secrets;
+import scripts.lib.crashtest.logs.LogFile;
+import scripts.lib.crashtest.stacks.Wait;
+import scripts.lib.crashtest.stacks.Waiters;
+import support.TestCluster;
+
+/** Dumps real processes while they wait for a server that never responds. */
+class ThreadDumpsTest {
+    @TempDir
+    Path directory;
+
+    private Optional<String> findLine(String file, String source, List<String> launcher) throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/self/limits")), "Python's threads are dumped only on Linux");
+        Path log = directory.resolve("app.log");
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<String> command = new ArrayList<>(launcher);
+            command.add(Files.writeString(directory.resolve(file), source.replace("PORT", "" + server.getLocalPort()))
+                    .toString());
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+            builder.environment().put("PYTHONFAULTHANDLER", "1");
+            ProcessTree program = new ProcessTree(builder.redirectOutput(log.toFile()));
+
+            server.setSoTimeout(60_000);
+            try (Socket client = server.accept()) {
+                client.getOutputStream().write(1);
+                TestCluster.await("the program to wait", () -> isIdle(program));
+                var threads = new ThreadDumps(new LogFile(log, Secrets.in(List.of(), Map.of()))).take(program);
+                return new Waiters(threads, Wait.DEPENDENCY, Set.of()).line();
+            } finally {
+                program.kill();
+            }
+        }
+    }
+
+    private static boolean isIdle(Program program) throws InterruptedException {
+        Duration before = program.cpuTime();
+        return !Await.within(Duration.ofMillis(300), () -> !program.cpuTime().equals(before));
+    }
+
+    @Test
+    void aJvmShowsItsLine() throws Exception {
+        String source = """
+            class App {
+                public static void main(String... args) throws Exception {
+                    var socket = new java.net.Socket("127.0.0.1", PORT);
+                    socket.getInputStream().readNBytes(2);
+                }
+            }
+            """;
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+        assertEquals(Optional.of("App.java:4"), findLine("App.java", source, List.of(java)));
+    }
+
+    @Test
+    void pythonBehindAShellShowsItsLineAndLeavesNoCoreFile() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "Python isn't installed");
+        String source = """
+            import socket
+            response = socket.create_connection(("127.0.0.1", PORT)).makefile("rb")
+            response.read(2)
+            """;
+
+        Optional<String> line =
+                findLine("app.py", source, List.of("sh", "-c", "ulimit -c hard; /usr/bin/python3 $0; true"));
+
+        assertEquals(Optional.of("app.py:3"), line);
+        assertEquals(Set.of("app.py", "app.log"), Set.of(directory.toFile().list()));
+    }
+}

@@ -60,6 +60,20 @@ class CrashTestFirstRunTest {
 
     @Test
     @Tag("nightly")
+    void failFastSkipsTheLaterFaults() throws Exception {
+        String options = "--input in --output out --fail-fast " + onOneNode("inject crash at each call\npause app");
+
+        CrashTestOutcome run = run(options, "commits-first").exits(Cli.ANOMALY);
+
+        assertEquals(2, run.verdict().objects("faults").size(), run.text());
+        assertEquals(1, run.verdict().whole("lost"), run.text());
+        assertEquals(
+                run.verdict().whole("input") - 1,
+                run.verdict().object("outputs").orElseThrow().whole("out"));
+    }
+
+    @Test
+    @Tag("nightly")
     void aMissingTopicEndsTheRunEarly() throws Exception {
         CrashTestOutcome run =
                 run("--input in --output invoices " + onOneNode("crash app")).exits(Cli.INCOMPLETE);
@@ -76,6 +90,6 @@ class CrashTestFirstRunTest {
         CrashTestOutcome run = run(options, "announces-start", "never-commits").exits(Cli.ANOMALY);
 
         assertEquals(1, run.verdict().whole("lost"), run.text());
-        assertTrue(run.text().contains("began to read behind the record"), run.text());
+        assertTrue(run.text().contains("began to read past the record"), run.text());
     }
 }

@@ -92,8 +92,8 @@ public final class AppDrain {
     }
 
     private boolean hasOutputFrom(int firstIndex) throws Exception {
-        app.pollOutput();
-        return IntStream.range(firstIndex, progress.fed()).anyMatch(output::contains);
+        return isHandledUpTo(firstIndex + 1)
+                || IntStream.range(firstIndex, progress.fed()).anyMatch(output::contains);
     }
 
     /** Stops the input, and waits until all of it has been handled and its output has been recorded. */
@@ -160,7 +160,12 @@ public final class AppDrain {
     private boolean isHandledUpTo(int end) throws Exception {
         if (progress.handledPrefix() < end) {
             app.pollOutput();
-            if (!app.state().traffic.commitsOffsets() && !progress.hasRequests) {
+
+            // A record that waits in an outbox may take much longer than --output-delay after a crash.
+            RunPlan plan = app.state().plan;
+            boolean mayHaveOutbox = !plan.servers().dependencies().isEmpty()
+                    && !plan.header().outputs().isEmpty();
+            if (!app.state().traffic.commitsOffsets() && !progress.hasRequests && !mayHaveOutbox) {
                 progress.giveUpOn(this::isPassedOver);
             }
         }
@@ -195,7 +200,11 @@ public final class AppDrain {
     }
 
     private boolean skipLostRecords() {
-        return !app.state().traffic.commitsOffsets() && !progress.hasRequests && progress.skipOvertakenRecords();
+        if (app.state().traffic.commitsOffsets() || progress.hasRequests) {
+            return false;
+        }
+        progress.giveUpOn(this::isPassedOver);
+        return progress.skipOvertakenRecords();
     }
 
     /** Finds out whether the application is dead, or only waits for a full buffer. */

@@ -172,7 +172,7 @@ public final class InputProgress {
         for (int index = fed - 1; index >= handledPrefix; index--) {
             if (output.contains(index)) {
                 withLaterOutput.add(inputs.partition(index));
-            } else if (!output.isSettled(index) && !withLaterOutput.contains(inputs.partition(index))) {
+            } else if (!isHandled(index) && !withLaterOutput.contains(inputs.partition(index))) {
                 return false;
             }
         }

@@ -30,7 +30,7 @@ public interface Finding {
     /** A sign of why the application didn't work. It is shown if the run is incomplete or has stalled. */
     record Clue(String text) implements Finding {}
 
-    /** A possible reason for a loss. It is shown only if no story proves another one. */
+    /** A possible reason for a loss. It is shown only if neither a story nor an error in the log gives another. */
     record Guess(String text) implements Finding {}
 
     /** A step that repeats a failure more precisely than the period's own step does. The first one counts. */

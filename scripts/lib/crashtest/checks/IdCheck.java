@@ -106,7 +106,8 @@ final class IdCheck implements HistoryCheck {
                 period = TopicOutput.periodOfVanishing(history, period);
             } else if (removal.isPresent()) {
                 // In an aborted run, the last result of the output command may come from a dead application.
-                if (!history.isComplete()) {
+                if (!history.isComplete()
+                        && history.periods().get(removal.get()).end().isEmpty()) {
                     return;
                 }
                 vanishedFromSink++;

@@ -60,6 +60,7 @@ public final class Evidence {
             boolean askedForInput,
             List<String> unusedDependencies,
             List<Integer> closedKafkaPorts,
-            List<Integer> closedPorts)
+            List<Integer> closedPorts,
+            boolean loggedErrors)
             implements Entry {}
 }

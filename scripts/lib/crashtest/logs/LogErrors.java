@@ -20,10 +20,10 @@ public final class LogErrors {
             Pattern.compile("(?:Exception in thread \"[^\"]*\" |(?<cause>Caused by: ))?"
                     + "(?<text>(?:[\\w$]++\\.)*+[\\w$]*(?:Exception|Error|Throwable)(?: \\[\\w+])?(?::.*)?|panic: .*)");
 
-    /** librdkafka begins a line with its level as a number, and glog begins one with a letter. */
-    private static final Pattern LEVEL =
-            Pattern.compile("\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?))\\b|^%[0-3]\\|[\\d.]+\\|"
-                    + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?:error|fatal):|\\[(?:error|fatal)])");
+    /** librdkafka begins a line with its level as a number. */
+    private static final Pattern LEVEL = Pattern.compile(
+            "\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b|^%[0-3]\\|[\\d.]+\\|"
+                + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?:error|fatal):|\\[(?:error|fatal)])");
 
     /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */
     private static final String MESSAGE_PREFIX = "^[\\s:|\\]-]*(\\d+ --- .*? : )?";
@@ -113,7 +113,10 @@ public final class LogErrors {
             errors.add(new LogError(message, message, false));
         } else if (line.equals("Description:") && !errors.isEmpty()) {
             awaitsDescription = true;
-        } else if (level.find() && level.start() < MAX_LEVEL_POSITION && !line.startsWith("Fatal Python error")) {
+        } else if (level.find()
+                && level.start() < MAX_LEVEL_POSITION
+                && level.group("harmless") == null
+                && !line.startsWith("Fatal Python error")) {
             String message = line.substring(level.end()).replaceFirst(MESSAGE_PREFIX, "");
             errors.add(new LogError(message.isBlank() ? line : message.strip(), line, level.group("warning") != null));
             isOpen = true;

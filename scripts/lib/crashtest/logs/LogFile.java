@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.util.Secrets;
 
-/** The file to which a program prints. Every text that this class returns as a string is masked, but not escaped. */
+/** The file to which a program prints. No text from it is escaped. */
 public record LogFile(Path path, Secrets secrets) {
     /** A program in a tight error loop can print gigabytes. */
     private static final int MAX_READ_BYTES = 4_000_000;
@@ -26,8 +26,13 @@ public record LogFile(Path path, Secrets secrets) {
         return path.toFile().length();
     }
 
-    /** Returns the lines between two positions, or the first few megabytes of them. They aren't masked. */
+    /** Returns the lines between two positions, or the first few megabytes of them, without the known secrets. */
     public Stream<String> lines(long from, long to) {
+        return rawLines(from, to).map(secrets::hide);
+    }
+
+    /** These lines must never be shown or stored. */
+    public Stream<String> rawLines(long from, long to) {
         try (RandomAccessFile in = new RandomAccessFile(path.toFile(), "r")) {
             byte[] bytes = new byte[(int) Math.max(0, Math.min(Math.min(to, in.length()) - from, MAX_READ_BYTES))];
             in.seek(from);
@@ -39,14 +44,14 @@ public record LogFile(Path path, Secrets secrets) {
     }
 
     /** The first line is left out if it may be cut, because a part of a secret wouldn't be recognized. */
-    private Stream<String> lastLines(int bytes) {
-        long from = Math.max(0, size() - bytes);
-        return lines(from, Long.MAX_VALUE).skip(from == 0 ? 0 : 1);
+    private Stream<String> lastLines(long earliest, int bytes) {
+        long from = Math.max(earliest, size() - bytes);
+        return lines(from, Long.MAX_VALUE).skip(from == earliest ? 0 : 1);
     }
 
     /** Returns the errors in the last few megabytes. */
     public List<LogError> recentErrors() {
-        return LogErrors.in(lastLines(MAX_READ_BYTES));
+        return LogErrors.in(lastLines(0, MAX_READ_BYTES));
     }
 
     /** Masks and shortens a line of this file. */
@@ -57,8 +62,8 @@ public record LogFile(Path path, Secrets secrets) {
     }
 
     /** Returns the last lines that aren't stack frames. */
-    private List<String> tail() {
-        List<String> lines = lastLines(TAIL_BYTES)
+    private List<String> tail(long from) {
+        List<String> lines = lastLines(from, TAIL_BYTES)
                 .filter(line -> !line.isBlank() && !LogErrors.isFrame(line))
                 .toList();
         return lines.stream()
@@ -69,7 +74,7 @@ public record LogFile(Path path, Secrets secrets) {
 
     /** Returns the end of a sentence about a failed command: a colon and the last line, or else a period. */
     public String lastWords() {
-        return tail().stream()
+        return tail(0).stream()
                 .reduce((first, second) -> second)
                 .map(text -> ": " + text)
                 .orElse(".");
@@ -78,8 +83,10 @@ public record LogFile(Path path, Secrets secrets) {
     /**
      * Returns the most frequent error and the last one, or else the end of the file, each under a heading. The result
      * is empty if the program printed nothing.
+     *
+     * @param tailFrom the position before which the end of the file may not begin
      */
-    public List<String> summarize() {
+    public List<String> summarize(long tailFrom) {
         List<LogError> errors = recentErrors();
         List<LogErrors.Frequency> kinds = LogErrors.byFrequency(errors);
         List<String> lines = new ArrayList<>();
@@ -92,9 +99,9 @@ public record LogFile(Path path, Secrets secrets) {
 
         Optional<LogError> last =
                 errors.stream().filter(error -> !error.isWarning()).reduce((first, second) -> second);
-        if (last.isEmpty() && !tail().isEmpty()) {
+        if (last.isEmpty() && !tail(tailFrom).isEmpty()) {
             lines.add("The end of " + path + ":");
-            tail().forEach(line -> lines.add("  " + line));
+            tail(tailFrom).forEach(line -> lines.add("  " + line));
         } else if (last.isPresent()
                 && !last.get().kind().equals(kinds.get(0).example().kind())) {
             lines.add("The last error:");

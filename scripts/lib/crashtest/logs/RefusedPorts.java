@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
  */
 public record RefusedPorts(List<Integer> ofKafka, List<Integer> others) {
     private static final Pattern REFUSAL = Pattern.compile("(?i)refused|could not be established|Errno 111");
-    private static final Pattern KAFKA = Pattern.compile("(?i)rdkafka|broker|bootstrap|NetworkClient|kafkajs");
+    private static final Pattern KAFKA =
+            Pattern.compile("rdkafka|NetworkClient|Connection to node|(Bootstrap|seed) broker|BrokerConnection"
+                    + "|(?i:kafkajs|aiokafka)|\\[Connection] |kafka: |:[1-3]?909[2-4]\\b");
     private static final Pattern LOCAL_ADDRESS =
             Pattern.compile("(?:localhost|127\\.0\\.0\\.1|::1)(?:]?:|[\"')]{0,2},? \\(?port[ =]|', )(\\d{2,5})\\b");
 

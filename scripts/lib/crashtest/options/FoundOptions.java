@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.app.Observation;
 import scripts.lib.crashtest.calls.ServerAddress;
+import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.input.TemplateInput;
 import scripts.lib.experiments.scenario.TypedOptions;
 
@@ -55,7 +56,7 @@ public final class FoundOptions {
     /** Returns true if the options are enough for a test. */
     public boolean isComplete() {
         return seen.input().isPresent()
-                && !seen.outputs().isEmpty()
+                && !seen.outputs().stream().allMatch(OutputRoles::suggestsDeadLetters)
                 && seen.problem().isEmpty();
     }
 
@@ -95,6 +96,13 @@ public final class FoundOptions {
         given.forEach(typed -> add(
                 Stream.concat(Stream.of(typed.name()), typed.value().stream()).toArray(String[]::new)));
 
+        seen.furtherInputs()
+                .forEach(topic -> suggest(
+                        "The application also reads " + topic
+                                + ". For a join, add this. Otherwise, test it in another run:",
+                        InputSource.TOPIC,
+                        topic));
+
         boolean hasOwnValue = Stream.concat(values(InputSource.VALUE), values(InputSource.FILE))
                 .findAny()
                 .isPresent();
@@ -112,7 +120,7 @@ public final class FoundOptions {
             lines.add("# The output doesn't contain the records' IDs. For an aggregation, use final-values instead.");
             add("--compare", "records");
         }
-        if (seen.outputs().isEmpty()) {
+        if (seen.outputs().stream().allMatch(OutputRoles::suggestsDeadLetters)) {
             String rows = Stream.concat(
                             values("--dependency").map(text -> text.split("=", 2)[1]), seen.servers().stream())
                     .map(address -> ServerAddress.parse(address, "--dependency"))

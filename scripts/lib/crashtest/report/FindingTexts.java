@@ -55,11 +55,17 @@ final class FindingTexts {
     }
 
     private static List<String> sentences(Explanation finding) {
-        List<String> others = finding.sameStory();
-        int unnamed = others.size() - MAX_NAMED_FAULTS;
-        String sameStory = "The same story fits "
-                + others.stream().limit(MAX_NAMED_FAULTS).collect(Collectors.joining(", "))
-                + (unnamed > 0 ? ", and " + Quantity.of(unnamed, "further fault") : "") + ".";
+        List<String> others = new ArrayList<>(
+                finding.sameStory().stream().limit(MAX_NAMED_FAULTS).toList());
+        int unnamed = finding.sameStory().size() - others.size();
+        if (unnamed > 0) {
+            others.add(Quantity.of(unnamed, "further fault"));
+        }
+        if (others.size() > 1) {
+            others.add("and " + others.remove(others.size() - 1));
+        }
+
+        String sameStory = "The same story fits " + String.join(", ", others) + ".";
         return Stream.of(finding.conclusion(), others.isEmpty() ? "" : sameStory)
                 .filter(sentence -> !sentence.isEmpty())
                 .toList();

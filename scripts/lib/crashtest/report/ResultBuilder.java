@@ -17,6 +17,7 @@ import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
 
@@ -104,7 +105,11 @@ public final class ResultBuilder {
             judgement.failures().stream().skip(1).forEach(notes::add);
             judgement.doubt().ifPresent(notes::add);
         }
-        if (explanations.stream().noneMatch(Explanation::isProved)) {
+        boolean showsErrors = needsDiagnosis()
+                && history.last(Evidence.Symptoms.class)
+                        .filter(Evidence.Symptoms::loggedErrors)
+                        .isPresent();
+        if (!showsErrors && explanations.stream().noneMatch(Explanation::isProved)) {
             judgement.all(Finding.Guess.class).forEach(guess -> notes.add(guess.text()));
         }
         judgement.all(Finding.Note.class).forEach(note -> notes.add(note.text()));

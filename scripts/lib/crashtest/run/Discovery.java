@@ -21,6 +21,7 @@ import scripts.lib.crashtest.app.live.AppProbe;
 import scripts.lib.crashtest.app.live.AppSession;
 import scripts.lib.crashtest.app.live.AppSetup;
 import scripts.lib.crashtest.checks.Clues;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.options.CrashTestOptions;
 import scripts.lib.crashtest.options.FoundOptions;
@@ -94,13 +95,14 @@ public final class Discovery {
     /** An application that rejects the records may still write them to a dead-letter topic. */
     private void explain(Observation seen, FoundOptions found, AppSession session) throws InterruptedException {
         List<String> lines = new ArrayList<>(seen.problem().stream().toList());
+        Optional<Evidence.Symptoms> signs = session.describeSymptoms();
         if (!found.isComplete()) {
-            session.describeSymptoms().ifPresent(symptoms -> {
+            signs.ifPresent(symptoms -> {
                 lines.addAll(Clues.aboutPorts(symptoms));
                 symptoms.unusedDependencies().forEach(name -> lines.add(Clues.aboutUnused(name)));
             });
         }
-        if (!found.isComplete() || session.hasLoggedErrors()) {
+        if (!found.isComplete() || signs.filter(Evidence.Symptoms::loggedErrors).isPresent()) {
             lines.addAll(session.describeLog());
         }
         lines.forEach(line -> common.say("%s", Cli.printable(line)));

@@ -209,7 +209,6 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         }
 
         if (hasFailed && state.plan.limits().failsFast()) {
-            app.tryReread();
             isEndExplained = true;
             throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");
         }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,8 +17,8 @@ public final class JvmDump {
     private static final Pattern SOURCE_LINE = Pattern.compile("[\\w$-]+\\.\\w+:\\d+");
 
     private static final Pattern LIBRARY = Pattern.compile("(java|javax|jakarta|jdk|sun|kotlin|kotlinx|scala|clojure"
-        + "|groovy|reactor|akka|okhttp3|okio|retrofit2|feign|redis|oracle|cats|fs2|zio|picocli|brave"
-        + "|com\\.(sun|zaxxer|mysql|mongodb|google|fasterxml|amazonaws|microsoft|datastax|arjuna)"
+        + "|groovy|reactor|akka|okhttp3|okio|retrofit2|feign|redis|oracle|cats|fs2|zio|picocli|brave|datadog"
+        + "|com\\.(sun|newrelic|zaxxer|mysql|mongodb|google|fasterxml|amazonaws|microsoft|datastax|arjuna)"
         + "|org\\.(apache|springframework|hibernate|postgresql|mariadb|jboss|eclipse|glassfish|aspectj|codehaus|jooq"
         + "|jdbi|mybatis|redisson|elasticsearch|opensearch|slf4j|gradle|quartz|wildfly|axonframework|jetbrains)"
         + "|io\\.(micronaut|quarkus|smallrye|vertx|netty|grpc|lettuce|agroal|confluent|micrometer|opentelemetry"
@@ -34,12 +33,18 @@ public final class JvmDump {
             Pattern.compile("(CompletableFuture|FutureTask)\\.(get|join)\\b|BlockingSingleSubscriber|ThreadlessExecutor"
                     + "|UniBlockingAwait");
 
+    /** These frames call the application for a record, a request or a scheduled task. */
+    private static final Pattern HANDLER = Pattern.compile(
+            "springframework\\.kafka\\.listener|streams\\.processor|reactive\\.messaging"
+                + "|micronaut\\.configuration\\.kafka|camel\\.processor|HttpServlet|httpserver|ScheduledMethodRunnable");
+
     /** The first rule that matches a thread's library frames applies. */
     private static final List<Map.Entry<Pattern, Set<Wait>>> RULES = List.of(
             rule("TransactionalRequestResult\\.await", Wait.KAFKA_WRITE, Wait.KAFKA_COMMIT),
             rule("FutureRecordMetadata\\.get|KafkaProducer\\.flush", Wait.KAFKA_WRITE),
             rule("Consumer\\.commitSync", Wait.KAFKA_COMMIT),
             rule("Kafka(Share)?Consumer\\.poll|ServerSocket(ChannelImpl)?\\.accept", Wait.INPUT),
+            rule("DefaultServerMonitor", Wait.NOTHING),
             rule("Socket(\\$Socket)?InputStream\\.read|NioSocketImpl\\.read|HttpClientImpl\\.send\\b", Wait.DEPENDENCY),
             rule("Thread\\.(sleep|join)", Wait.NOTHING));
 
@@ -72,15 +77,13 @@ public final class JvmDump {
     public static List<ThreadState> read(List<String> lines) {
         List<ThreadState> threads = new ArrayList<>();
         List<Frame> frames = new ArrayList<>();
-        boolean isMain = false;
         for (String line : lines) {
             Matcher frame = FRAME.matcher(line);
             if (frame.matches()) {
                 frames.add(new Frame(frame.group(1), frame.group(2)));
             } else if (line.startsWith("\"") || line.startsWith(LAST_LINE)) {
-                threads.add(describe(frames, isMain));
+                threads.add(describe(frames));
                 frames = new ArrayList<>();
-                isMain = line.startsWith("\"main\"");
             }
         }
 
@@ -90,19 +93,18 @@ public final class JvmDump {
         return threads;
     }
 
-    /**
-     * No list knows every library. The outermost frame that may be the application's gives its package, and a frame
-     * from another package further inside belongs to a library.
-     */
-    private static ThreadState describe(List<Frame> frames, boolean isMain) {
-        Optional<List<String>> root = frames.stream()
-                .filter(Frame::mayBeOwn)
-                .reduce((inner, outer) -> outer)
-                .map(Frame::rootPackage);
-        Predicate<Frame> isOwn = frame -> frame.mayBeOwn() && root.equals(Optional.of(frame.rootPackage()));
-        Optional<String> line = frames.stream().filter(isOwn).findFirst().map(Frame::source);
-        String inner =
-                frames.stream().takeWhile(isOwn.negate()).map(Frame::method).collect(Collectors.joining(" "));
+    /** No list knows every library. If the other frames come from several packages, any of them may be a library's. */
+    private static ThreadState describe(List<Frame> frames) {
+        List<Frame> own = frames.stream().filter(Frame::mayBeOwn).toList();
+        Optional<String> line = own.stream()
+                .findFirst()
+                .map(Frame::source)
+                .filter(source ->
+                        own.stream().map(Frame::rootPackage).distinct().count() == 1);
+        String inner = frames.stream()
+                .takeWhile(frame -> !frame.mayBeOwn())
+                .map(Frame::method)
+                .collect(Collectors.joining(" "));
 
         for (var rule : RULES) {
             if (rule.getKey().matcher(inner).find()) {
@@ -110,10 +112,11 @@ public final class JvmDump {
             }
         }
 
-        // A main thread may wait for a future that lasts as long as the application.
+        // Outside a handler, a thread may wait for a future that lasts as long as the application.
         if (FUTURE.matcher(inner).find()) {
-            return ThreadState.of(isMain ? Wait.UNKNOWN : Wait.FUTURE, line);
+            boolean isInHandler = frames.stream().map(Frame::method).anyMatch(HANDLER.asPredicate());
+            return ThreadState.of(isInHandler ? Wait.FUTURE : Wait.UNKNOWN, line);
         }
-        return ThreadState.of(line.isPresent() ? Wait.UNKNOWN : Wait.NOTHING, line);
+        return ThreadState.of(own.isEmpty() ? Wait.NOTHING : Wait.UNKNOWN, line);
     }
 }

@@ -29,8 +29,8 @@ public final class PythonDump {
             rule("/(asyncio|gevent|eventlet|trio|twisted|uvloop)/", Wait.UNKNOWN),
             rule("/kafka/producer/\\w+\\.py:(get|flush)\\b", Wait.KAFKA_WRITE),
             rule("/kafka/consumer/group\\.py:commit\\b", Wait.KAFKA_COMMIT),
-            rule("/kafka/consumer/|socketserver\\.py:serve_forever", Wait.INPUT),
-            rule("/kafka/", Wait.NOTHING),
+            rule("/kafka/consumer/|socketserver\\.py:serve_forever|readinto \\S+:handle_one_request", Wait.INPUT),
+            rule("/kafka/|/monitor\\.py:", Wait.NOTHING),
             rule(
                     "socket\\.py:readinto|ssl\\.py:(read|recv)|/(redis|pymysql|psycopg\\w*|sqlalchemy|django/db"
                             + "|pymongo|grpc|httpcore|mysql)/",

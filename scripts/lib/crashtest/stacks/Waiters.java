@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -13,18 +14,17 @@ import java.util.stream.Stream;
  * @param otherCalls the kinds of the other calls that were held at the same time
  */
 public record Waiters(List<ThreadState> threads, Wait call, Set<Wait> otherCalls) {
-    /** Returns the line, if all threads that wait for such a call are at the same one. */
+    /** Returns the line, if all threads that may wait for such a call are at the same one. */
     public Optional<String> line() {
         boolean isOnlyCall = Set.of(Wait.KAFKA_COMMIT).containsAll(otherCalls);
-        List<ThreadState> waiting = waitingFor(call).isEmpty() && isOnlyCall && call != Wait.KAFKA_COMMIT
-                ? waitingFor(Wait.FUTURE)
-                : waitingFor(call);
-        List<String> lines = waiting.stream()
-                .filter(thread -> Collections.disjoint(thread.waits(), otherCalls))
-                .flatMap(thread -> thread.line().stream())
-                .distinct()
-                .toList();
-        return Optional.of(lines).filter(found -> found.size() == 1).map(found -> found.get(0));
+        boolean mayBeFuture =
+                call != Wait.KAFKA_COMMIT && (isOnlyCall || !waitingFor(call).isEmpty());
+        Set<Optional<String>> lines = threads.stream()
+                .filter(thread -> thread.waits().contains(call)
+                        || (mayBeFuture && thread.waits().contains(Wait.FUTURE)))
+                .map(thread -> thread.line().filter(line -> Collections.disjoint(thread.waits(), otherCalls)))
+                .collect(Collectors.toSet());
+        return lines.size() == 1 ? lines.iterator().next() : Optional.empty();
     }
 
     /** Returns true if every thread is known to wait for something else, and the application has moved on. */

@@ -93,8 +93,9 @@ public final class RecordLife {
     }
 
     private boolean passes(Map<String, Long> offsets) {
-        return history.inputs.offset(input)
-                < offsets.getOrDefault(history.inputs.partition(input).toString(), 0L);
+        return !history.hasHttpInput()
+                && history.inputs.offset(input)
+                        < offsets.getOrDefault(history.inputs.partition(input).toString(), 0L);
     }
 
     /** A further delivery shows that the earlier commit has failed, or has been ignored. */

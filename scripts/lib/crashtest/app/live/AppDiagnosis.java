@@ -26,7 +26,10 @@ final class AppDiagnosis {
     private static final int STARTUP_DIVISOR = 4;
 
     private static final Duration MIN_TIME_WITHOUT_RESULT = Duration.ofSeconds(10);
-    private static final int MIN_REPEATED_ERRORS = 3;
+    private static final int MIN_REPEATED_MISSES = 3;
+
+    /** A rarer error may come from a timer, such as that of a failing export of metrics. */
+    private static final Duration MAX_ERROR_INTERVAL = Duration.ofSeconds(2);
 
     private static final Pattern FAILED_START =
             Pattern.compile("Address already in use|EADDRINUSE|Application run failed|application failed to start");
@@ -56,8 +59,15 @@ final class AppDiagnosis {
                         .filter(server -> !server.isUsed())
                         .isPresent())
                 .toList();
-        RefusedPorts refused = findRefusedPorts(instance.log.recentErrors());
-        return new Evidence.Symptoms(topics.missing(), hasAskedForInput(), unused, refused.ofKafka(), refused.others());
+        List<LogError> errors = instance.log.recentErrors();
+        RefusedPorts refused = findRefusedPorts(errors);
+        return new Evidence.Symptoms(
+                topics.missing(),
+                hasAskedForInput(),
+                unused,
+                refused.ofKafka(),
+                refused.others(),
+                errors.stream().anyMatch(error -> !error.isWarning()));
     }
 
     private boolean hasAskedForInput() {
@@ -103,7 +113,10 @@ final class AppDiagnosis {
     private Optional<String> findSignOfFailedStart() throws InterruptedException {
         boolean isWorking = setup.plan().isHttp() ? instance.traffic.isReady : !traffic.fetchedPartitions.isEmpty();
         List<LogError> errors = isWorking ? List.of() : instance.log.recentErrors();
-        if (errors.stream().map(LogError::context).anyMatch(FAILED_START.asPredicate())) {
+        if (errors.stream()
+                .filter(error -> !error.hasWarningLevel())
+                .map(LogError::context)
+                .anyMatch(FAILED_START.asPredicate())) {
             return Optional.of("The application logged that it failed to start, but it didn't exit.");
         }
         if (!errors.isEmpty()
@@ -126,6 +139,7 @@ final class AppDiagnosis {
         Duration patience =
                 AppTimeouts.max(MIN_TIME_WITHOUT_RESULT, setup.run().limits().outputDelay());
         long startNanos = System.nanoTime();
+        int earlierMisses = topics.misses();
         Set<String> usualErrors = LogErrors.in(instance.log.lines(0, quietLogSize)).stream()
                 .map(LogError::kind)
                 .collect(Collectors.toSet());
@@ -133,11 +147,14 @@ final class AppDiagnosis {
         while (state.input.progress().output.size() == 0
                 && !traffic.commitsOffsets()
                 && !traffic.hasWrittenSince(startNanos)) {
-            if (state.clock.since(startNanos).compareTo(patience) > 0 && hasNewProblem(usualErrors)) {
+            Duration waited = state.clock.since(startNanos);
+            boolean lacksTopic = topics.misses() - earlierMisses >= MIN_REPEATED_MISSES
+                    && !topics.missing().isEmpty();
+            if (waited.compareTo(patience) > 0 && (lacksTopic || hasNewErrors(usualErrors, waited))) {
                 throw new Cli.Exit(
                         Cli.INCOMPLETE,
                         "The application neither wrote nor committed any record within " + patience.toSeconds() + " s. "
-                                + (topics.missing().isEmpty()
+                                + (!lacksTopic
                                         ? "If it rejects the records, change them with --input-value or --input-file."
                                         : "It asks for a topic that doesn't exist.")
                                 + " If it is only slow, increase --output-delay.");
@@ -146,10 +163,9 @@ final class AppDiagnosis {
         }
     }
 
-    private boolean hasNewProblem(Set<String> usualErrors) throws InterruptedException {
-        return !topics.missing().isEmpty()
-                || LogErrors.byFrequency(instance.log.recentErrors()).stream()
-                        .filter(error -> !error.example().isWarning() && error.count() >= MIN_REPEATED_ERRORS)
-                        .anyMatch(error -> !usualErrors.contains(error.example().kind()));
+    private boolean hasNewErrors(Set<String> usualErrors, Duration waited) {
+        return LogErrors.byFrequency(instance.log.recentErrors()).stream()
+                .filter(error -> !error.example().isWarning() && error.count() >= waited.dividedBy(MAX_ERROR_INTERVAL))
+                .anyMatch(error -> !usualErrors.contains(error.example().kind()));
     }
 }

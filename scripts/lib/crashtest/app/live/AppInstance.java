@@ -64,6 +64,8 @@ final class AppInstance implements Instance {
     private volatile boolean isPaused;
     private volatile boolean isBeingCrashed;
     private volatile boolean isClosed;
+    private volatile boolean isDumped;
+    private volatile long sizeAfterDump;
 
     /**
      * Is true from the moment at which an aimed crash hits a container. The lock is held until the container is dead.
@@ -103,6 +105,10 @@ final class AppInstance implements Instance {
                 log.path(),
                 context.directories.cluster());
         traffic.onStart();
+        if (isDumped) {
+            sizeAfterDump = log.size();
+            isDumped = false;
+        }
 
         // A trigger stays in place until after the crash, and may have seen a last request of the dead process.
         isBeingCrashed = false;
@@ -214,6 +220,7 @@ final class AppInstance implements Instance {
 
     @Override
     public List<ThreadState> dumpThreads() throws IOException, InterruptedException {
+        isDumped = true;
         Program dumped = process;
         return dumped == null ? List.of() : dumps.take(dumped);
     }
@@ -339,6 +346,11 @@ final class AppInstance implements Instance {
     /** Returns why no client has reached Kafka through the proxy, or an empty string if one has. */
     String explainConnectionProblem() {
         return traffic.explainInactivity(bootstrap());
+    }
+
+    /** Returns the errors in the log, or else its end. A thread dump of crash-test's doesn't count as that end. */
+    List<String> describeLog() {
+        return log.summarize(sizeAfterDump);
     }
 
     /** Kills the instance for good, and closes its proxy. Returns true if secrets have been masked in its log. */

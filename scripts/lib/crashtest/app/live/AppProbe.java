@@ -231,8 +231,13 @@ public final class AppProbe {
         List<String> others = Stream.concat(createdTopics.stream(), session.topicRequests.missing().stream())
                 .filter(topic -> !outputs.contains(topic) && !input.equals(Optional.of(topic)))
                 .toList();
+        List<String> furtherInputs = readTopics().stream()
+                .filter(topic -> !input.equals(Optional.of(topic)) && !traffic.writtenTopics.contains(topic))
+                .filter(FOLLOW_UP_TOPIC.asMatchPredicate().negate())
+                .toList();
         return new Observation(
                 input,
+                furtherInputs,
                 outputs,
                 outputs.stream().anyMatch(withIds::contains),
                 others,

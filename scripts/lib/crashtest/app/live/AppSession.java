@@ -273,13 +273,7 @@ public final class AppSession {
 
         AppInstance instance =
                 tasks.suspect().or(instances::starting).orElse(instances.all().get(0));
-        return instance.log.summarize();
-    }
-
-    public boolean hasLoggedErrors() {
-        return instances.all().stream()
-                .flatMap(instance -> instance.log.recentErrors().stream())
-                .anyMatch(error -> !error.isWarning());
+        return instance.describeLog();
     }
 
     /** Kills whatever still runs. This may be called more than once. */

@@ -28,6 +28,9 @@ final class ThreadDumps {
 
     private static final Pattern WITHOUT_CORE_FILE = Pattern.compile("Max core file size +0 ");
 
+    /** SIGQUIT is the third bit of the mask. */
+    private static final Pattern CATCHES_QUIT = Pattern.compile("(?m)^SigCgt:\\s*\\p{XDigit}*[4-7c-f]$");
+
     private final LogFile log;
     private int failures;
 
@@ -71,9 +74,21 @@ final class ThreadDumps {
 
     private List<ThreadState> dumpJvm(ProcessHandle process) throws IOException, InterruptedException {
         long start = log.size();
-        boolean isComplete = OperatingSystem.signal(process, "QUIT")
+        boolean isComplete = (!Files.isDirectory(Path.of("/proc/self")) || catchesQuit(process))
+                && OperatingSystem.signal(process, "QUIT")
                 && Await.within(DUMP_TIMEOUT, () -> JvmDump.isComplete(linesFrom(start)));
         return isComplete ? JvmDump.read(linesFrom(start)) : List.of();
+    }
+
+    /** With -Xrs, a JVM would die of SIGQUIT, and could leave a core file. */
+    private static boolean catchesQuit(ProcessHandle process) {
+        try {
+            return CATCHES_QUIT
+                    .matcher(Files.readString(Path.of("/proc", String.valueOf(process.pid()), "status")))
+                    .find();
+        } catch (IOException exited) {
+            return false;
+        }
     }
 
     private List<ThreadState> dumpPython(ProcessHandle process) throws IOException, InterruptedException {
@@ -88,6 +103,11 @@ final class ThreadDumps {
     private static boolean preventCoreFile(ProcessHandle process) throws InterruptedException {
         String pid = String.valueOf(process.pid());
         try {
+            // A handler such as systemd-coredump gets the core despite the limit, but then without any memory.
+            Path filter = Path.of("/proc", pid, "coredump_filter");
+            if (Files.exists(filter)) {
+                Files.writeString(filter, "0");
+            }
             return WITHOUT_CORE_FILE
                             .matcher(Files.readString(Path.of("/proc", pid, "limits")))
                             .find()
@@ -101,6 +121,6 @@ final class ThreadDumps {
     }
 
     private List<String> linesFrom(long position) {
-        return log.lines(position, Long.MAX_VALUE).toList();
+        return log.rawLines(position, Long.MAX_VALUE).toList();
     }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,6 +25,7 @@ final class TopicRequests {
     private final Admin admin;
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final Set<String> unknown = new ConcurrentSkipListSet<>();
+    private final AtomicInteger misses = new AtomicInteger();
     private volatile Optional<Consumer<String>> creator = Optional.empty();
 
     TopicRequests(Admin admin) {
@@ -61,7 +63,15 @@ final class TopicRequests {
                         .filter(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                         .map(MetadataResponseData.MetadataResponseTopic::name)
                         .filter(name -> name != null && names.contains(name))
-                        .forEach(unknown::add);
+                        .forEach(name -> {
+                            unknown.add(name);
+                            misses.incrementAndGet();
+                        });
+    }
+
+    /** Returns how often a broker has said that a topic doesn't exist. */
+    int misses() {
+        return misses.get();
     }
 
     boolean hasAskedFor(String topic) {

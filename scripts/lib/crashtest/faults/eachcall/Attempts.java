@@ -125,6 +125,15 @@ final class Attempts {
                 .findFirst();
     }
 
+    /** Returns the steps after the fault, and after the last call that failed because of it. */
+    List<Step> afterLastFailure() {
+        int last = after.stream()
+                .map(step -> step.event.kind() == RecordLife.Kind.CALL && !step.event.isDoneCall())
+                .toList()
+                .lastIndexOf(true);
+        return after.subList(last + 1, after.size());
+    }
+
     static boolean has(List<Step> steps, RecordLife.Kind kind) {
         return steps.stream().anyMatch(step -> step.event.kind() == kind);
     }

@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.faults.eachcall;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import scripts.lib.crashtest.checks.Causes;
@@ -52,8 +53,9 @@ final class LossDiagnosis {
                                     ? ", after a later record had come first."
                                     : " afterwards."));
         }
-        if (Attempts.has(attempts.after, RecordLife.Kind.DELIVERY)
-                || Attempts.firstWork(attempts.after, missing).isPresent()) {
+        List<Attempts.Step> last = attempts.afterLastFailure();
+        if (Attempts.has(last, RecordLife.Kind.DELIVERY)
+                || Attempts.firstWork(last, missing).isPresent()) {
             return explainSkip();
         }
 
@@ -146,7 +148,7 @@ final class LossDiagnosis {
                 .anyMatch(end -> end.committed().values().stream().anyMatch(offset -> offset > 0));
         return Conclusion.of(
                 Mechanism.NOT_DELIVERED_AGAIN,
-                "After the restart, the application began to read behind the record. "
+                "After the restart, the application began to read past the record. "
                         + (hasCommits
                                 ? "Make it resume from its committed offsets."
                                 : "It commits no offsets to Kafka. Make it store its position after its work, and"

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,13 +35,24 @@ final class TableCheck implements HistoryCheck {
             TableReader reader = new TableReader(history, fates, period);
             List<Row> rows = reader.rows();
             allRows.addAll(rows);
+            if (period.end().isPresent()
+                    && rows.stream()
+                            .flatMap(row -> row.cells().stream())
+                            .anyMatch(cell -> cell.gap().equals(Optional.of(Gap.ENDED_EARLY)))) {
+                findings.add(new Finding.Doubt("--fail-fast ended the table of calls early."));
+            }
             long tested = rows.stream()
                     .flatMap(row -> row.cells().stream())
                     .filter(cell -> cell.fate().hasResult())
                     .count();
             findings.add(new Finding.FurtherFaults(Math.max(0, tested - 1)));
+
+            // A fault at BEGIN has the same effect as one at the statement after it, whose name says more.
+            List<Row> beginLast = rows.stream()
+                    .sorted(Comparator.comparing(row -> row.call().equals(Call.BEGIN)))
+                    .toList();
             for (CallFault fault : CallFault.values()) {
-                for (Row row : rows) {
+                for (Row row : beginLast) {
                     Optional<CallTable.Cell> failed =
                             row.cell(fault).filter(cell -> cell.fate().fails(guarantee));
                     failed.ifPresent(cell -> findings.add(

@@ -23,7 +23,10 @@ import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.faults.badrecords.FedBadRecord;
 import scripts.lib.crashtest.faults.badrecords.UnblockedGroup;
 import scripts.lib.crashtest.faults.dependencies.DependencyUse;
+import scripts.lib.crashtest.faults.eachcall.CallFault;
+import scripts.lib.crashtest.faults.eachcall.PlannedTable;
 import scripts.lib.crashtest.faults.eachcall.PointLimit;
+import scripts.lib.crashtest.faults.eachcall.TestedCell;
 import scripts.lib.crashtest.faults.eachcall.TestedPoint;
 import scripts.lib.crashtest.faults.process.WriteHold;
 import scripts.lib.crashtest.history.Compare;
@@ -226,8 +229,8 @@ class JudgementTest {
     @ParameterizedTest
     @CsvSource({"true, add --output prices", "false, pass --input prices"})
     void anIncompleteRunSaysWhatTheTrafficShows(boolean askedForInput, String advice) {
-        Entry symptoms =
-                new Evidence.Symptoms(List.of("prices"), askedForInput, List.of("db"), List.of(9092), List.of(5432));
+        Entry symptoms = new Evidence.Symptoms(
+                List.of("prices"), askedForInput, List.of("db"), List.of(9092), List.of(5432), false);
 
         Event verdict = ids("out").add(symptoms).judge(Entry.Ending.ABORTED);
 
@@ -237,6 +240,43 @@ class JudgementTest {
         }
         assertEquals(
                 List.of(), ids("out").periods(1, "a", "b").add(symptoms).judge().list("causes"));
+    }
+
+    /** The record that seemed lost has arrived after all. */
+    @Test
+    void aTableThatFailFastHasCutShortCannotPass() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(1)
+                .add(new PlannedTable(List.of("db: COMMIT"), List.of(1), List.of("crash", "error"), false))
+                .add(new TestedPoint("db", "COMMIT", 1, true))
+                .write("out", "b")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "INCOMPLETE: --fail-fast ended the table");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FAILED, never succeeded", "DONE, left out call 2"})
+    void aCallThatFailsUntilTheCommitIsNotLeftOut(Evidence.CallResult last, String conclusion) {
+        Entry delivery = new Evidence.Delivery(1, "in", 0, 1, 1);
+        PlantedHistory history = ids("out").periods(1, "a").feed(1);
+        Stream.of(
+                        new PlannedTable(List.of("api: POST"), List.of(2), List.of("stop"), false),
+                        new Evidence.UsualCall(1, "api: GET", false, false),
+                        new Evidence.UsualCall(2, "api: POST", false, false),
+                        new Evidence.Focus(1),
+                        delivery,
+                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
+                        delivery,
+                        new Evidence.RecordCall(
+                                1, 1, last == Evidence.CallResult.DONE ? "api: GET" : "api: POST", last),
+                        new Entry.Commit(1, "g", Map.of("in-0", 2L), Instant.EPOCH),
+                        new TestedCell(2, CallFault.STOP, Optional.of(1), Optional.empty()))
+                .forEach(history::add);
+
+        assertSays(history.drain().judge(), "causes", conclusion);
     }
 
     @Test

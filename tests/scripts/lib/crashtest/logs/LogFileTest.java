@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.logs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class LogFileTest {
         LogFile log = log(text);
 
         assertEquals(
-                List.of("The most frequent error in " + log.path() + " (2 times):", "  " + message), log.summarize());
+                List.of("The most frequent error in " + log.path() + " (2 times):", "  " + message), log.summarize(0));
     }
 
     @Test
@@ -80,7 +81,7 @@ class LogFileTest {
     @Test
     void aRareLastErrorIsShownTooBecauseItMayHaveEndedTheProgram() throws IOException {
         List<String> summary = log("ERROR Slow\nERROR Slow\nERROR\n\nDescription:\n\nPort 8080 was already in use.\n")
-                .summarize();
+                .summarize(0);
 
         assertEquals(
                 List.of("The last error:", "  The application failed to start: Port 8080 was already in use."),
@@ -94,8 +95,22 @@ class LogFileTest {
                 + "\tat A.b(A.java:1)\n");
 
         assertEquals(List.of(), log.recentErrors());
-        assertEquals("  Fatal Python error: Aborted", log.summarize().get(2));
-        assertEquals(3, log.summarize().size());
+        assertEquals("  Fatal Python error: Aborted", log.summarize(0).get(2));
+        assertEquals(3, log.summarize(0).size());
+    }
+
+    @Test
+    void theFirstLevelOnALineDecidesAndALongSecretIsMaskedBeforeItIsCut() throws IOException {
+        String secret = "word ".repeat(500).strip();
+        Path file = log("INFO Created the topic ERROR-events\nWARN Busy\njava.net.BindException: " + secret + "\n")
+                .path();
+
+        List<LogError> errors = new LogFile(file, Secrets.in(List.of(), Map.of("PASSWORD", secret))).recentErrors();
+
+        assertEquals(
+                List.of("java.net.BindException: ***"),
+                errors.stream().map(LogError::message).toList());
+        assertTrue(errors.get(0).hasWarningLevel());
     }
 
     @Test
@@ -104,6 +119,7 @@ class LogFileTest {
             %3|1.2|FAIL|rdkafka#consumer-1| Connect to ipv4#127.0.0.1:19092 failed: Connection refused
             WARN NetworkClient : Connection to node -1 (localhost/127.0.0.1:29092) could not be established.
             INFO Connecting
+            ERROR BrokerageService failed to bootstrap
             psycopg2.OperationalError: connection to server at "127.0.0.1", port 5432 failed: Connection refused
             Error: connect ECONNREFUSED 127.0.0.1:6379
             ERROR localhost:8080 responded with 500

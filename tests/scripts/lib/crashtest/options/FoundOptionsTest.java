@@ -23,7 +23,14 @@ class FoundOptionsTest {
 
     private static FoundOptions find(Optional<String> input, List<String> outputs, String... command) {
         var seen = new Observation(
-                input, outputs, true, List.of("prices"), List.of("127.0.0.1:5432"), List.of(8080), Optional.empty());
+                input,
+                List.of("payments"),
+                outputs,
+                true,
+                List.of("prices"),
+                List.of("127.0.0.1:5432"),
+                List.of(8080),
+                Optional.empty());
         return new FoundOptions(seen, List.of(), List.of(command), Secrets.in(List.of(command), Map.of()));
     }
 
@@ -56,6 +63,16 @@ class FoundOptionsTest {
                         awkward,
                         ""),
                 readBack(found));
+    }
+
+    @Test
+    void deadLettersAloneMeanThatTheRecordsWereRejected() {
+        FoundOptions found = find(Optional.of("orders"), List.of("orders.DLT"), "app");
+
+        assertFalse(found.isComplete());
+        assertTrue(
+                found.lines().containsAll(List.of("# --input payments", "# --input-value '{\"id\":\"{id}\"}'")),
+                found.lines().toString());
     }
 
     @Test

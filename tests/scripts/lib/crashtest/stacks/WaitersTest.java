@@ -14,16 +14,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A thread is written as its frames from the inside out. Those of the package "com.shop" are the application's. */
 class WaitersTest {
     private static final String POLLING = "org.apache.kafka.clients.consumer.KafkaConsumer.poll com.shop.Main.main";
     private static final String QUERY = "sun.nio.ch.NioSocketImpl.read ";
 
+    private static final String JOINING = "java.util.concurrent.CompletableFuture.join com.shop.Listener.accept"
+            + " org.springframework.kafka.listener.Container.run";
+
     private static Waiters jvm(Wait call, Set<Wait> otherCalls, String... threads) {
         List<String> lines = new ArrayList<>();
         for (String thread : threads) {
-            lines.add(thread.endsWith(".main") ? "\"main\" #1" : "\"worker\" #2");
+            lines.add("\"worker\" #2");
             for (String method : thread.split(" ", -1)) {
                 lines.add("\tat " + method + "(" + method.replaceAll(".*\\.(\\w+)[\\w$]*\\.\\w+", "$1") + ".java:7)");
             }
@@ -33,37 +37,39 @@ class WaitersTest {
     }
 
     @Test
-    void theLineIsTheInnermostOneOutsideKnownAndUnknownLibraries() {
-        String thread = QUERY + "org.postgresql.Stream.receive net.unheard.Mapper.run com.shop.Orders$$Proxy.save"
+    void theLineIsTheInnermostOneOutsideTheLibraries() {
+        String thread = QUERY + "org.postgresql.Stream.receive com.shop.Orders$$Proxy.save"
                 + " com.shop.store.Repository.save com.shop.Listener.accept org.springframework.Container.run";
 
         assertEquals(
                 Optional.of("Repository.java:7"),
                 jvm(Wait.DEPENDENCY, Set.of(), POLLING, thread).line());
+        assertEquals(
+                Optional.empty(),
+                jvm(Wait.DEPENDENCY, Set.of(), thread + " net.unheard.Framework.run")
+                        .line());
     }
 
-    @Test
-    void twoThreadsThatMayWaitForTheCallProveNothing() {
-        Waiters waiters = jvm(
-                Wait.DEPENDENCY, Set.of(), POLLING, QUERY + "com.shop.Listener.accept", QUERY + "com.shop.Poller.run");
+    @ParameterizedTest
+    @ValueSource(strings = {QUERY + "com.shop.Poller.run", QUERY + "org.apache.kafka.connect.Task.put", JOINING})
+    void twoThreadsThatMayWaitForTheCallProveNothing(String other) {
+        Waiters waiters = jvm(Wait.DEPENDENCY, Set.of(), POLLING, QUERY + "com.shop.Store.save", other);
 
         assertEquals(Optional.empty(), waiters.line());
         assertFalse(waiters.isNobodyWaiting());
     }
 
     @Test
-    void aFutureCountsOnlyIfNoOtherCallCouldCompleteIt() {
-        String joining = "java.util.concurrent.CompletableFuture.join com.shop.Listener.accept";
-
+    void aFutureCountsOnlyInAHandlerAndIfNoOtherCallCouldCompleteIt() {
         assertEquals(
                 Optional.of("Listener.java:7"),
-                jvm(Wait.KAFKA_WRITE, Set.of(), joining).line());
+                jvm(Wait.KAFKA_WRITE, Set.of(), JOINING).line());
         assertEquals(
                 Optional.empty(),
-                jvm(Wait.KAFKA_WRITE, Set.of(Wait.DEPENDENCY), joining).line());
+                jvm(Wait.KAFKA_WRITE, Set.of(Wait.DEPENDENCY), JOINING).line());
         assertEquals(
                 Optional.empty(),
-                jvm(Wait.KAFKA_WRITE, Set.of(), joining.replace("accept", "main"))
+                jvm(Wait.KAFKA_WRITE, Set.of(), JOINING.replaceFirst(" org.*", ""))
                         .line());
     }
 

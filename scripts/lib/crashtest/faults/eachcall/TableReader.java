@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -61,7 +62,10 @@ final class TableReader {
     }
 
     List<CallTable.Row> rows() {
-        return IntStream.range(0, plan.calls().size()).mapToObj(this::row).toList();
+        return IntStream.range(0, plan.calls().size())
+                .mapToObj(this::row)
+                .sorted(Comparator.comparing(CallTable.Row::number))
+                .toList();
     }
 
     private CallTable.Row row(int index) {

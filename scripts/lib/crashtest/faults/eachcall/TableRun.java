@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.faults.eachcall;
 
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,10 @@ final class TableRun {
         List<Point> selected = points.stream()
                 .filter(point -> selection.includes(numberOf(point), hide(point.name())))
                 .toList();
-        List<Point> tested = selected.subList(0, Math.min(selected.size(), MAX_POINTS));
+        List<Point> tested = selected.stream()
+                .limit(MAX_POINTS)
+                .sorted(Comparator.comparing(point -> stage.plan().limits().failsFast() && !followsStoredWork(point)))
+                .toList();
         stage.record(new PlannedTable(
                 tested.stream().map(point -> hide(point.name())).toList(),
                 tested.stream().map(this::numberOf).toList(),
@@ -88,6 +92,11 @@ final class TableRun {
         } else if (!hasHit) {
             stage.record(new Entry.Missed(explainMiss(tested)));
         }
+    }
+
+    /** Most losses happen where one piece of work is stored and the next isn't, so --fail-fast begins there. */
+    private boolean followsStoredWork(Point point) {
+        return numberOf(point) > 1 && !survey.continuesTransaction(point) && !point.commitsOffsets();
     }
 
     private String explainMiss(List<Point> tested) {

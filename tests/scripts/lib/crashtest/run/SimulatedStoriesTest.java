@@ -137,6 +137,7 @@ class SimulatedStoriesTest {
         assertEquals(result, verdict.text("verdict"), verdict.toString());
         assertEquals(lost, verdict.whole("lost"));
         assertEquals(rows, verdict.objects("faults").size());
+        assertEquals(lost == 0 ? 3 : 1, verdict.objects("crashPoints").size(), "the likeliest cell comes first");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package scripts.lib.crashtest.checks;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import scripts.lib.crashtest.history.Evidence;
 
 /** Puts the symptoms of a failed start into words. */
@@ -9,10 +9,15 @@ public final class Clues {
     private Clues() {}
 
     public static List<String> aboutPorts(Evidence.Symptoms symptoms) {
-        return Stream.concat(
-                        symptoms.closedKafkaPorts().stream().limit(1).map(Clues::aboutKafkaPort),
-                        symptoms.closedPorts().stream().map(Clues::aboutPort))
-                .toList();
+        List<String> clues = new ArrayList<>();
+        if (!symptoms.closedKafkaPorts().isEmpty()) {
+            clues.add(aboutKafkaPort(symptoms.closedKafkaPorts().get(0)));
+        } else if (symptoms.foundNoBroker()) {
+            clues.add("The application found no broker, and never connected to the proxy. Make it connect to"
+                    + " $KAFKA_BOOTSTRAP. If its address is fixed, pass that port, as in --listen 9092.");
+        }
+        symptoms.closedPorts().forEach(port -> clues.add(aboutPort(port)));
+        return clues;
     }
 
     private static String aboutKafkaPort(int port) {

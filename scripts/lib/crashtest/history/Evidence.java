@@ -51,6 +51,7 @@ public final class Evidence {
      *
      * @param missingTopics the topics that it asked for, and that don't exist
      * @param askedForInput false if it never named its input topic in a request
+     * @param foundNoBroker true if its log says so, and it never connected to the proxy
      * @param closedKafkaPorts the local ports on which its log says that no broker answered
      * @param closedPorts the same for other servers
      */
@@ -59,6 +60,7 @@ public final class Evidence {
             List<String> missingTopics,
             boolean askedForInput,
             List<String> unusedDependencies,
+            boolean foundNoBroker,
             List<Integer> closedKafkaPorts,
             List<Integer> closedPorts,
             boolean loggedErrors)

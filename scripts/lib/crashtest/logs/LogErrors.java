@@ -23,7 +23,7 @@ public final class LogErrors {
     /** librdkafka begins a line with its level as a number. */
     private static final Pattern LEVEL = Pattern.compile(
             "\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b|^%[0-3]\\|[\\d.]+\\|"
-                + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?:error|fatal):|\\[(?:error|fatal)])");
+                + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?<word>error|fatal):|\\[(?:error|fatal)])");
 
     /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */
     private static final String MESSAGE_PREFIX = "^[\\s:|\\]-]*(\\d+ --- .*? : )?";
@@ -118,7 +118,10 @@ public final class LogErrors {
                 && level.group("harmless") == null
                 && !line.startsWith("Fatal Python error")) {
             String message = line.substring(level.end()).replaceFirst(MESSAGE_PREFIX, "");
-            errors.add(new LogError(message.isBlank() ? line : message.strip(), line, level.group("warning") != null));
+            errors.add(new LogError(
+                    message.isBlank() || level.group("word") != null ? line : message.strip(),
+                    line,
+                    level.group("warning") != null));
             isOpen = true;
             hasException = false;
         } else {

@@ -64,6 +64,10 @@ public final class FoundOptions {
         return lines;
     }
 
+    private boolean mayHaveInput() {
+        return seen.input().isPresent() || !seen.ports().isEmpty();
+    }
+
     private Stream<String> values(String option) {
         return given.stream().filter(typed -> typed.name().equals(option)).flatMap(typed -> typed.value().stream());
     }
@@ -106,7 +110,13 @@ public final class FoundOptions {
         boolean hasOwnValue = Stream.concat(values(InputSource.VALUE), values(InputSource.FILE))
                 .findAny()
                 .isPresent();
-        if (!hasOwnValue && !isComplete()) {
+        if (seen.input().isPresent() && values(InputSource.KEY).findAny().isEmpty() && !isComplete()) {
+            suggest(
+                    "The key of each record is its ID, as text. For a LongDeserializer, use this:",
+                    InputSource.KEY,
+                    "{id.long}");
+        }
+        if (!hasOwnValue && mayHaveInput() && !isComplete()) {
             suggest(
                     "Each record has this value. If the application needs other fields, add them:",
                     InputSource.VALUE,
@@ -120,7 +130,7 @@ public final class FoundOptions {
             lines.add("# The output doesn't contain the records' IDs. For an aggregation, use final-values instead.");
             add("--compare", "records");
         }
-        if (seen.outputs().stream().allMatch(OutputRoles::suggestsDeadLetters)) {
+        if (mayHaveInput() && seen.outputs().stream().allMatch(OutputRoles::suggestsDeadLetters)) {
             String rows = Stream.concat(
                             values("--dependency").map(text -> text.split("=", 2)[1]), seen.servers().stream())
                     .map(address -> ServerAddress.parse(address, "--dependency"))

@@ -50,6 +50,9 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** After this time, a fault on the cluster has met the records in flight, and the run only waits for Kafka. */
     private static final Duration CLUSTER_IMPACT_TIME = Duration.ofSeconds(1);
 
+    /** Each fault gets at least a second of input, for which such an application needs this many seconds. */
+    private static final int SLOW_FACTOR = 10;
+
     /** What the loop needs from the engine. */
     interface Surroundings {
         /** Returns true while a fault lasts that the engine tracks. This must be thread-safe. */
@@ -143,6 +146,11 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             isEndExplained = true;
             throw new Cli.Exit(Cli.INCOMPLETE, "The output was wrong even without a fault.");
         }
+        history.last(Entry.ReducedRate.class)
+                .filter(rate -> rate.achieved() * SLOW_FACTOR < rate.requested())
+                .ifPresent(rate -> surroundings.say("The application handles only about " + rate.achieved()
+                        + " records a second, so each fault will take long. For a quicker run, add --rate "
+                        + Math.max(1, rate.achieved()) + "."));
         if (app.progress().output.tracksIds() && !history.header.faultless()) {
             Judgement.findBlindSpot(history)
                     .ifPresent(reason -> surroundings.say(

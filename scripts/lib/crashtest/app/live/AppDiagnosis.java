@@ -34,6 +34,10 @@ final class AppDiagnosis {
     private static final Pattern FAILED_START =
             Pattern.compile("Address already in use|EADDRINUSE|Application run failed|application failed to start");
 
+    /** These errors of kafka-python, aiokafka and Sarama may not name the address. */
+    private static final Pattern NO_BROKER =
+            Pattern.compile("NoBrokersAvailable|Unable to bootstrap|out of available brokers");
+
     private final AppSetup setup;
     private final RunState state;
     private final AppTraffic traffic;
@@ -61,10 +65,13 @@ final class AppDiagnosis {
                 .toList();
         List<LogError> errors = instance.log.recentErrors();
         RefusedPorts refused = findRefusedPorts(errors);
+        boolean foundNoBroker = !instance.explainConnectionProblem().isEmpty()
+                && errors.stream().map(LogError::context).anyMatch(NO_BROKER.asPredicate());
         return new Evidence.Symptoms(
                 topics.missing(),
                 hasAskedForInput(),
                 unused,
+                foundNoBroker,
                 refused.ofKafka(),
                 refused.others(),
                 errors.stream().anyMatch(error -> !error.isWarning()));

@@ -230,7 +230,13 @@ class JudgementTest {
     @CsvSource({"true, add --output prices", "false, pass --input prices"})
     void anIncompleteRunSaysWhatTheTrafficShows(boolean askedForInput, String advice) {
         Entry symptoms = new Evidence.Symptoms(
-                List.of("prices"), askedForInput, List.of("db"), List.of(9092), List.of(5432), false);
+                List.of("prices"),
+                askedForInput,
+                List.of("db"),
+                true,
+                askedForInput ? List.of(9092) : List.of(),
+                List.of(5432),
+                false);
 
         Event verdict = ids("out").add(symptoms).judge(Entry.Ending.ABORTED);
 

@@ -349,6 +349,7 @@
 //SOURCES ../lib/crashtest/calls/TrafficRule.java
 //SOURCES ../lib/crashtest/calls/Treatment.java
 //SOURCES ../lib/crashtest/calls/Words.java
+//SOURCES ../lib/crashtest/checks/Advice.java
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Causes.java
 //SOURCES ../lib/crashtest/checks/Clues.java
@@ -368,8 +369,10 @@
 //SOURCES ../lib/crashtest/checks/Judgement.java
 //SOURCES ../lib/crashtest/checks/LateOutput.java
 //SOURCES ../lib/crashtest/checks/OffsetJumps.java
+//SOURCES ../lib/crashtest/checks/OffsetRange.java
 //SOURCES ../lib/crashtest/checks/OrderCheck.java
 //SOURCES ../lib/crashtest/checks/OutputPieces.java
+//SOURCES ../lib/crashtest/checks/Reason.java
 //SOURCES ../lib/crashtest/checks/RecordCounts.java
 //SOURCES ../lib/crashtest/checks/ReferenceCheck.java
 //SOURCES ../lib/crashtest/checks/RequestCheck.java
@@ -480,6 +483,7 @@
 //SOURCES ../lib/crashtest/input/schema/SchemaCodec.java
 //SOURCES ../lib/crashtest/input/schema/SchemaFile.java
 //SOURCES ../lib/crashtest/input/schema/SchemaFormat.java
+//SOURCES ../lib/crashtest/logs/Colors.java
 //SOURCES ../lib/crashtest/logs/JsonLogLine.java
 //SOURCES ../lib/crashtest/logs/LogError.java
 //SOURCES ../lib/crashtest/logs/LogErrors.java

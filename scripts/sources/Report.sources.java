@@ -146,6 +146,7 @@
 //SOURCES ../lib/crashtest/calls/Server.java
 //SOURCES ../lib/crashtest/calls/TrafficRule.java
 //SOURCES ../lib/crashtest/calls/Treatment.java
+//SOURCES ../lib/crashtest/checks/Advice.java
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Causes.java
 //SOURCES ../lib/crashtest/checks/Clues.java
@@ -165,8 +166,10 @@
 //SOURCES ../lib/crashtest/checks/Judgement.java
 //SOURCES ../lib/crashtest/checks/LateOutput.java
 //SOURCES ../lib/crashtest/checks/OffsetJumps.java
+//SOURCES ../lib/crashtest/checks/OffsetRange.java
 //SOURCES ../lib/crashtest/checks/OrderCheck.java
 //SOURCES ../lib/crashtest/checks/OutputPieces.java
+//SOURCES ../lib/crashtest/checks/Reason.java
 //SOURCES ../lib/crashtest/checks/RecordCounts.java
 //SOURCES ../lib/crashtest/checks/ReferenceCheck.java
 //SOURCES ../lib/crashtest/checks/RequestCheck.java

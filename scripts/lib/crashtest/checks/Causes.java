@@ -2,7 +2,6 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,18 +15,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Entry.WriteState;
-import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.history.Period;
 import scripts.lib.crashtest.story.Mechanism;
-import scripts.lib.crashtest.story.Narrator;
-import scripts.lib.crashtest.story.RecordLife;
-import scripts.lib.crashtest.story.Story;
 
 /** Explains lost and duplicated IDs, but only as far as the recorded commits and acknowledgements prove it. */
-public final class Causes {
+final class Causes {
     private static final Set<WriteState> UNCONFIRMED =
             Set.of(WriteState.NOT_SENT, WriteState.UNACKNOWLEDGED, WriteState.REJECTED);
 
@@ -43,43 +38,6 @@ public final class Causes {
 
     /** Finding these reads the whole history, so it waits until a record is missing. */
     private Optional<OffsetJumps> jumps = Optional.empty();
-
-    /**
-     * Consecutive offsets of one input partition.
-     *
-     * @param index is that of the first record
-     */
-    private record Range(int index, TopicPartition partition, long first, long last) {
-        Reason because(String text, Mechanism mechanism, Mechanism... alternatives) {
-            return new Reason(index, text, EnumSet.of(mechanism, alternatives));
-        }
-
-        String offsets() {
-            return first == last ? "offset " + first : "offsets " + first + " to " + last;
-        }
-
-        String pronoun() {
-            return first == last ? "it" : "them";
-        }
-
-        @Override
-        public String toString() {
-            return offsets() + " of " + partition;
-        }
-    }
-
-    /** A sentence about some records, of which the first gets its story told. */
-    private record Reason(int index, String text, Set<Mechanism> mechanisms) {
-        Finding.Cause toCause(History history, Period period, String fate) {
-            Story story = new Story(
-                    index,
-                    period.title() + ": ID " + history.inputs.id(index) + " was " + fate + ".",
-                    "the row '" + period.title() + "'",
-                    Narrator.tell(new RecordLife(history, index)),
-                    new Story.Signature(mechanisms, Optional.empty()));
-            return new Finding.Cause(period.number, text, Optional.of(story));
-        }
-    }
 
     Causes(History history, IdCopies copies) {
         this.history = history;
@@ -144,17 +102,12 @@ public final class Causes {
         return new Reason(index, text, mechanisms).toCause(history, history.periodOfInput(index), "lost");
     }
 
-    /** Returns true if the application fetches records from a dependency, as the poller of an outbox does. */
-    public static boolean hasPoller(History history) {
-        return history.all(Evidence.UsualCall.class).stream().anyMatch(Evidence.UsualCall::background);
-    }
-
     /** If a record can wait in another server, a commit before its output may be intended. */
     private boolean mayHandOver() {
         boolean hasOtherServers = history.exemptions.mayHandOver()
                 || history.all(Entry.Connections.class).stream()
                         .anyMatch(seen -> !seen.others().isEmpty());
-        return hasPoller(history)
+        return Advice.hasPoller(history)
                 || (hasOtherServers && !history.header.outputs().isEmpty());
     }
 
@@ -242,15 +195,19 @@ public final class Causes {
                                 Mechanism.NEVER_DELIVERED)),
                 firstRange(missing, passedOver.or(isBehindRestart).and(neverFetched.negate()))
                         .map(range -> range.because(
-                                "After a restart, the application didn't fetch " + range + ", although its group"
-                                        + " hadn't committed " + range.pronoun()
-                                        + ". Make it resume from its committed offsets.",
+                                "After a restart, the application didn't fetch " + range
+                                        + explainMissingDelivery(range),
                                 Mechanism.NOT_DELIVERED_AGAIN)),
                 IntStream.of(missing)
                         .filter(diversions::containsKey)
                         .mapToObj(this::explainDiversion)
                         .findFirst(),
                 neverStored.length == 0 ? Optional.empty() : explainWrites(period, neverStored));
+    }
+
+    private String explainMissingDelivery(OffsetRange range) {
+        return (Advice.hasCommits(history) ? ", although its group hadn't committed " + range.pronoun() : "") + ". "
+                + Advice.onResuming(history);
     }
 
     private Optional<Entry.FirstFetch> firstFetch(List<Entry.FirstFetch> fetches, int index) {
@@ -263,16 +220,8 @@ public final class Causes {
         return new Reason(
                 index,
                 "The application wrote the record with the ID " + inputs.id(index) + " to "
-                        + describeDiversion(history, diversions.get(index)),
+                        + Advice.describeDiversion(history, diversions.get(index)),
                 Set.of(Mechanism.DIVERTED));
-    }
-
-    /** Returns the end of a sentence, which begins with the topic. */
-    public static String describeDiversion(History history, String topic) {
-        return history.roles.isRead(topic)
-                ? topic + ", which it also reads. From there, the record never reached " + history.roles.describeEnds()
-                        + "."
-                : topic + ", and not to its output. If that is intended, add --output " + topic + ".";
     }
 
     /** Returns where the application began to read a record's partition after the period's latest crash. */
@@ -290,7 +239,7 @@ public final class Causes {
 
     private Optional<Reason> explainRequests(int[] lost) {
         return IntStream.of(lost).boxed().max(Comparator.comparing(this::state)).map(index -> {
-            Range request = new Range(index, inputs.partition(index), 0, 0);
+            OffsetRange request = new OffsetRange(index, inputs.partition(index), 0, 0);
             String accepted = "The application accepted the request with the ID " + inputs.id(index);
             return switch (state(index)) {
                 case REJECTED ->
@@ -316,7 +265,7 @@ public final class Causes {
         });
     }
 
-    private Reason explainRejection(Range range, String fact, String advice) {
+    private Reason explainRejection(OffsetRange range, String fact, String advice) {
         return mayHandOver()
                 ? range.because(
                         fact,
@@ -327,7 +276,7 @@ public final class Causes {
                 : range.because(fact + " " + advice, Mechanism.IGNORED_REJECTION);
     }
 
-    private Reason explainEarlyPromise(Range range, String fact, String advice) {
+    private Reason explainEarlyPromise(OffsetRange range, String fact, String advice) {
         return mayHandOver()
                 ? range.because(
                         fact, Mechanism.EARLY_COMMIT, Mechanism.LEFT_IN_BACKGROUND, Mechanism.SKIPPED_REPETITION)
@@ -340,7 +289,7 @@ public final class Causes {
                 .mapToObj(this::state)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        Range range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
+        OffsetRange range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
 
         return switch (furthest) {
             case NOT_SENT, UNACKNOWLEDGED ->
@@ -375,13 +324,13 @@ public final class Causes {
 
     private Optional<Reason> explainEarlyCommit(Period period, int[] lost) {
         for (Entry.Crash crash : period.all(Entry.Crash.class)) {
-            Optional<Range> committed = firstRange(lost, index -> inputs.isCommitted(index, crash.committed()));
+            Optional<OffsetRange> committed = firstRange(lost, index -> inputs.isCommitted(index, crash.committed()));
 
             // A record that an earlier crash interrupted may have been skipped afterwards, and not committed early.
             if (committed.isPresent() && !wasInterruptedEarlier(period, crash, lost)) {
-                Range range = committed.get();
+                OffsetRange range = committed.get();
                 String commit = "The application committed offset "
-                        + crash.committed().get(range.partition.toString()) + " of " + range.partition;
+                        + crash.committed().get(range.partition().toString()) + " of " + range.partition();
                 String work = history.header.sink()
                         ? " before it had stored " + range.offsets()
                         : " before Kafka had acknowledged the output for " + range.offsets();
@@ -389,20 +338,12 @@ public final class Causes {
                         ? "Store the records before you commit."
                         : "Wait for the writes before you commit.";
                 return Optional.of(explainEarlyPromise(
-                        range, commit + work + ".", adviseOnCommitTimer(history).orElse(advice)));
+                        range,
+                        commit + work + ".",
+                        Advice.onCommitTimer(history).orElse(advice)));
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the advice for an early commit, if the application commits on a timer. */
-    public static Optional<String> adviseOnCommitTimer(History history) {
-        return CommitTimer.find(history)
-                .filter(interval -> !history.hasHttpInput())
-                .map(interval -> "It commits automatically, about every " + Math.round(interval.toMillis() / 1e3)
-                        + " s, and those commits include unfinished records. Turn them off (enable.auto.commit=false),"
-                        + " or let them cover only the records whose work is done. docs/results/frameworks.md lists"
-                        + " safe settings for common frameworks.");
     }
 
     private boolean wasInterruptedEarlier(Period period, Entry.Crash crash, int[] lost) {
@@ -420,8 +361,8 @@ public final class Causes {
                 index -> crash.isPresent() && isPending(index, crash.get()) && state(index) == WriteState.NOT_SENT;
 
         return firstRange(lost, isSkipped).map(range -> {
-            boolean wasFetched = fetchAfterRestart(period, range.index)
-                    .filter(fetch -> fetch.offset() <= range.first)
+            boolean wasFetched = fetchAfterRestart(period, range.index())
+                    .filter(fetch -> fetch.offset() <= range.first())
                     .isPresent();
             String text = "The application hadn't committed " + range + " when it crashed. After the restart, it "
                     + (wasFetched ? "fetched " + range.pronoun() + " again, and " : "") + "committed past "
@@ -436,7 +377,7 @@ public final class Causes {
     }
 
     /** Only the table of calls records what a dependency has stored, so these losses get no advice. */
-    private Reason explainMissingWrite(Period period, WriteState state, Range range) {
+    private Reason explainMissingWrite(Period period, WriteState state, OffsetRange range) {
         String commit = "The application committed past " + range;
         Optional<String> known = history.exemptions.explanationOfSkips(period.number);
         if (known.isPresent() && state == WriteState.NOT_SENT) {
@@ -445,7 +386,7 @@ public final class Causes {
 
         String missing = history.header.sink() ? " without storing " : " without sending any output for ";
         return new Reason(
-                range.index,
+                range.index(),
                 commit
                         + (state == WriteState.NOT_SENT
                                 ? missing
@@ -460,7 +401,7 @@ public final class Causes {
             return Optional.empty();
         }
 
-        String advice = history.header.sink() || !hasPoller(history) ? " " + adviseOnDuplicates(history) : "";
+        String advice = history.header.sink() || !Advice.hasPoller(history) ? " " + Advice.onDuplicates(history) : "";
         List<Entry.Crash> crashes = period.all(Entry.Crash.class);
         return firstRange(duplicated, index -> crashes.stream().anyMatch(crash -> isPending(index, crash)))
                 .map(range -> range.because(
@@ -469,14 +410,8 @@ public final class Causes {
                         Mechanism.REPEATED_WORK));
     }
 
-    public static String adviseOnDuplicates(History history) {
-        return history.header.sink()
-                ? "Make the write idempotent, for example with a unique key."
-                : "Commit the offsets in the same transaction as the output.";
-    }
-
     /** @param indexes must be sorted */
-    private Optional<Range> firstRange(int[] indexes, IntPredicate isSelected) {
+    private Optional<OffsetRange> firstRange(int[] indexes, IntPredicate isSelected) {
         int[] selected = IntStream.of(indexes)
                 .filter(index -> inputs.offset(index) != InputTable.NO_OFFSET)
                 .filter(isSelected)
@@ -492,6 +427,6 @@ public final class Causes {
                 last++;
             }
         }
-        return Optional.of(new Range(selected[0], partition, inputs.offset(selected[0]), last));
+        return Optional.of(new OffsetRange(selected[0], partition, inputs.offset(selected[0]), last));
     }
 }

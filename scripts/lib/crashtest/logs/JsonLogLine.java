@@ -33,7 +33,7 @@ final class JsonLogLine {
     /** Returns any other line as it is, but without its colors. */
     static Stream<String> toPlainLines(String line) {
         if (!line.startsWith("{") || !line.stripTrailing().endsWith("}")) {
-            return Stream.of(line.indexOf('\033') < 0 ? line : line.replaceAll("\033\\[[\\d;]*m", ""));
+            return Stream.of(Colors.remove(line));
         }
         try {
             return toPlainLines(JSON.std.mapFrom(line));

@@ -2,8 +2,10 @@ package scripts.lib.crashtest.story;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
@@ -37,8 +39,8 @@ public final class RecordLife {
 
     public final List<Event> events = new ArrayList<>();
 
-    /** Is false if calls for later records couldn't be told from this record's. */
-    public boolean isComplete = true;
+    /** The names of the calls that couldn't be told from those for later records. */
+    public final Set<String> ambiguousCalls = new HashSet<>();
 
     private final History history;
     private final int input;
@@ -67,9 +69,7 @@ public final class RecordLife {
             addResponse(request.outcome());
         } else if (entry instanceof Evidence.RecordCall call && call.input() == input) {
             addCall(call);
-        } else if (entry instanceof Entry.Write write
-                && !hasOwnCalls
-                && write.inputs().contains(input)) {
+        } else if (entry instanceof Entry.Write write && write.inputs().contains(input) && !isTraced(write)) {
             addWrite(write);
         } else if (entry instanceof Entry.Commit commit && passes(commit.offsets()) && !isCommitted()) {
             add(Kind.CALL, commit.instance(), COMMIT, Evidence.CallResult.DONE);
@@ -83,6 +83,14 @@ public final class RecordLife {
 
     private void add(Kind kind, int instance, String text, Evidence.CallResult result) {
         events.add(new Event(kind, instance, text, result, ""));
+    }
+
+    /** A cell records only the usual writes and those to the output, so it lacks a write to a retry topic. */
+    private boolean isTraced(Entry.Write write) {
+        return hasOwnCalls
+                && (history.header.outputs().contains(write.topic())
+                        || history.all(Evidence.UsualCall.class).stream()
+                                .anyMatch(call -> call.name().equals(WRITE + write.topic())));
     }
 
     private boolean contains(Evidence.Delivery delivery) {
@@ -120,7 +128,7 @@ public final class RecordLife {
     /** A commit that a fault hits has already been recorded with its offsets. */
     private void addCall(Evidence.RecordCall call) {
         if (call.result() == Evidence.CallResult.AMBIGUOUS) {
-            isComplete = false;
+            ambiguousCalls.add(call.name());
             return;
         }
         if (call.name().equals(COMMIT)) {

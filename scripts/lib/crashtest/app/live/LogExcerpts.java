@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.logs.Colors;
 import scripts.lib.crashtest.logs.LogErrors;
 import scripts.lib.crashtest.logs.LogFile;
 
@@ -50,6 +51,7 @@ final class LogExcerpts {
             log.lines(start, Long.MAX_VALUE)
                     .filter(wholeId.asPredicate().and(line -> !line.isBlank()))
                     .limit(MAX_LINES - lines.size())
+                    .map(Colors::remove)
                     .map(log::toShown)
                     .forEach(lines::add);
             if (starts.isPresent()) {

@@ -45,8 +45,7 @@ final class Attempts {
     }
 
     boolean isKnown() {
-        return life.isComplete
-                && hitIndex < usualCalls.size()
+        return hitIndex < usualCalls.size()
                 && life.events.stream().anyMatch(event -> event.result() == Evidence.CallResult.HIT);
     }
 
@@ -111,6 +110,7 @@ final class Attempts {
         return usualCalls.stream()
                 .skip(tookEffect ? hitIndex + 1 : startOfTransaction(hitIndex))
                 .filter(Attempts::doesWork)
+                .filter(call -> !life.ambiguousCalls.contains(call.name()))
                 .filter(call ->
                         (call.number() > hitIndex + 1 ? steps : after).stream().noneMatch(step -> step.isDone(call)))
                 .toList();

@@ -33,6 +33,7 @@ final class CallTrace implements Interceptor {
     /** The latest poll on each connection. Only its response can show that it concerns the record. */
     private final Map<Object, Call> openPolls = new HashMap<>();
 
+    private final Set<String> omittedNames = new HashSet<>();
     private int calls;
     private int failedCalls;
 
@@ -111,10 +112,13 @@ final class CallTrace implements Interceptor {
         if (result != Evidence.CallResult.AMBIGUOUS) {
             connectionsInUse.add(call.connection());
         }
-        if (calls++ <= MAX_CALLS) {
-            String name = stage.plan().secrets().hide(new Point(call.target(), call.label(), 1).genericName());
-            stage.record(new Evidence.RecordCall(
-                    input, call.instance(), name, calls > MAX_CALLS ? Evidence.CallResult.AMBIGUOUS : result));
+
+        // Beyond the limit, the history says only once for each kind of call that it may be incomplete.
+        String name = stage.plan().secrets().hide(new Point(call.target(), call.label(), 1).genericName());
+        if (calls++ < MAX_CALLS) {
+            stage.record(new Evidence.RecordCall(input, call.instance(), name, result));
+        } else if (omittedNames.add(name)) {
+            stage.record(new Evidence.RecordCall(input, call.instance(), name, Evidence.CallResult.AMBIGUOUS));
         }
     }
 }

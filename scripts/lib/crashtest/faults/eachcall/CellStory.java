@@ -2,7 +2,7 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.crashtest.checks.Causes;
+import scripts.lib.crashtest.checks.Advice;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
@@ -70,8 +70,8 @@ final class CellStory {
 
     /** A transaction in Kafka helps only if the same thread reads the record again, and then writes it. */
     private String adviseOnRepetition() {
-        boolean isRedelivered = attempts.life.deliveries() > 1 && !Causes.hasPoller(history);
-        return history.header.sink() || isRedelivered ? Causes.adviseOnDuplicates(history) : "";
+        boolean isRedelivered = attempts.life.deliveries() > 1 && !Advice.hasPoller(history);
+        return history.header.sink() || isRedelivered ? Advice.onDuplicates(history) : "";
     }
 
     private Optional<Evidence.CallSite> siteOf(int number) {

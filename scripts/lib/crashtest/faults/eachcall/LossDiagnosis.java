@@ -3,8 +3,7 @@ package scripts.lib.crashtest.faults.eachcall;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import scripts.lib.crashtest.checks.Causes;
-import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.checks.Advice;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.story.Mechanism;
@@ -42,7 +41,7 @@ final class LossDiagnosis {
         if (diversion.isPresent()) {
             return Conclusion.of(
                     Mechanism.DIVERTED,
-                    "The application wrote the record to " + Causes.describeDiversion(history, diversion.get()));
+                    "The application wrote the record to " + Advice.describeDiversion(history, diversion.get()));
         }
         if (missing.background()) {
             return Conclusion.of(
@@ -53,6 +52,10 @@ final class LossDiagnosis {
                                     ? ", after a later record had come first."
                                     : " afterwards."));
         }
+        if (!attempts.life.ambiguousCalls.isEmpty()) {
+            return Conclusion.NONE;
+        }
+
         List<Attempts.Step> last = attempts.afterLastFailure();
         if (Attempts.has(last, RecordLife.Kind.DELIVERY)
                 || Attempts.firstWork(last, missing).isPresent()) {
@@ -82,7 +85,7 @@ final class LossDiagnosis {
         String fact = "On its next attempt, the application "
                 + repeated.map(earlier -> "repeated call " + earlier.number() + ", but ")
                         .orElse("")
-                + "left out " + call + ". It takes the record for done too early. ";
+                + "left out " + call + ". It treats the record as done too early. ";
         return Conclusion.of(
                 Mechanism.SKIPPED_REPETITION,
                 fact
@@ -110,7 +113,7 @@ final class LossDiagnosis {
         String advice = "Wait for " + call + " before you " + (history.hasHttpInput() ? "respond." : "commit.");
         return Conclusion.of(
                 Mechanism.EARLY_COMMIT,
-                fact + " " + Causes.adviseOnCommitTimer(history).orElse(advice));
+                fact + " " + Advice.onCommitTimer(history).orElse(advice));
     }
 
     private String describePromise() {
@@ -144,14 +147,8 @@ final class LossDiagnosis {
     }
 
     private Conclusion explainMissingDelivery() {
-        boolean hasCommits = history.all(Entry.PeriodEnd.class).stream()
-                .anyMatch(end -> end.committed().values().stream().anyMatch(offset -> offset > 0));
         return Conclusion.of(
                 Mechanism.NOT_DELIVERED_AGAIN,
-                "After the restart, the application began to read past the record. "
-                        + (hasCommits
-                                ? "Make it resume from its committed offsets."
-                                : "It commits no offsets to Kafka. Make it store its position after its work, and"
-                                        + " resume there."));
+                "After the restart, the application began to read past the record. " + Advice.onResuming(history));
     }
 }

@@ -286,6 +286,23 @@ class JudgementTest {
     }
 
     @Test
+    void aFailedCallIsNotCalledIgnoredIfItsRecordWentToARetryTopic() {
+        PlantedHistory history =
+                ids("out").add(new Entry.Reads("retry")).periods(1, "a").feed(1);
+        Stream.of(
+                        new PlannedTable(List.of("api: POST"), List.of(1), List.of("error"), false),
+                        new Evidence.UsualCall(1, "api: POST", false, false),
+                        new Evidence.Focus(1),
+                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
+                        new Entry.Write(1, "retry", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(1)),
+                        new Entry.Commit(1, "g", Map.of("in-0", 2L), Instant.EPOCH),
+                        new TestedCell(1, CallFault.ERROR, Optional.of(1), Optional.empty()))
+                .forEach(history::add);
+
+        assertSays(history.drain().judge(), "causes", "wrote the record to retry, which it also reads");
+    }
+
+    @Test
     void anInterruptedRunKeepsTheCountsOfItsFinishedRows() {
         Event verdict = ids("out").periods(2, "a b", "d").feed(2).judge(Entry.Ending.INTERRUPTED);
 

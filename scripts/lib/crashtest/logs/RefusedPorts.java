@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  * soon to appear among the sockets of a process.
  */
 public record RefusedPorts(List<Integer> ofKafka, List<Integer> others) {
+    private static final int MAX_PORT = 65_535;
     private static final Pattern REFUSAL = Pattern.compile("(?i)refused|could not be established|Errno 111");
     private static final Pattern KAFKA =
             Pattern.compile("rdkafka|NetworkClient|Connection to node|(Bootstrap|seed) broker|BrokerConnection"
@@ -29,7 +30,7 @@ public record RefusedPorts(List<Integer> ofKafka, List<Integer> others) {
                         .matcher(text)
                         .results()
                         .map(address -> Integer.valueOf(address.group(1)))
-                        .filter(isClosed::test)
+                        .filter(port -> port <= MAX_PORT && isClosed.test(port))
                         .forEach((KAFKA.matcher(text).find() ? ofKafka : others)::add));
         others.removeAll(ofKafka);
         return new RefusedPorts(List.copyOf(ofKafka), List.copyOf(others));

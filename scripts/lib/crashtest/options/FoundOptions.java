@@ -118,7 +118,7 @@ public final class FoundOptions {
         }
         if (!hasOwnValue && mayHaveInput() && !isComplete()) {
             suggest(
-                    "Each record has this value. If the application needs other fields, add them:",
+                    "Each record has this value. If the application has logged a missing field, add it here:",
                     InputSource.VALUE,
                     TemplateInput.DEFAULT_VALUE);
         }
@@ -137,10 +137,13 @@ public final class FoundOptions {
                     .map(server -> String.format(Locale.ROOT, kindOf(server).rows, server.host(), server.port()))
                     .filter(text -> !text.isEmpty())
                     .findFirst()
-                    .orElse("COMMAND");
-            suggest("No result went to Kafka. If it goes to a topic, name that:", "--output", "TOPIC");
+                    .orElse("psql -At -c \"SELECT id FROM TABLE\"");
             suggest(
-                    "If it goes to a database or a file, print the stored IDs, one per line:",
+                    "These records caused no result in Kafka. If accepted ones go to a topic, name that:",
+                    "--output",
+                    "TOPIC");
+            suggest(
+                    "If they go to a database or a file, print the stored IDs, one per line:",
                     "--output-command",
                     rows);
         }
@@ -168,8 +171,8 @@ public final class FoundOptions {
             add("--dependency", name + "=" + address);
         } else {
             suggest(
-                    "To test the failures of " + address + ", pass " + placeholder
-                            + " to the application instead, and add:",
+                    "To test the failures of " + address + ", give the application " + placeholder
+                            + " as that HOST:PORT, as in '-- URL=" + placeholder + " COMMAND', and add:",
                     "--dependency",
                     name + "=" + address);
         }

@@ -78,7 +78,8 @@ final class FindingTexts {
             log.lines().forEach(line -> lines.add("  " + line));
         });
         finding.log()
-                .flatMap(Evidence.LogExcerpt::error)
+                .flatMap(log ->
+                        log.error().filter(error -> log.lines().stream().noneMatch(line -> line.endsWith(error))))
                 .ifPresent(error -> lines.addAll(List.of("Its first error after the fault:", "  " + error)));
         return lines;
     }

@@ -35,7 +35,9 @@ public final class ResultTexts {
         Map<String, List<String>> examples = new LinkedHashMap<>();
         result.differences().forEach((kind, tally) -> {
             String heading = switch (kind) {
-                case LOST -> "First missing " + noun;
+                case LOST ->
+                    "First missing " + noun
+                            + (compare == Compare.IDS && tally.total() > limit ? " (missing.txt has all)" : "");
                 case DUPLICATED -> "First duplicated " + noun;
                 case WRONG -> compare == Compare.FINAL_VALUES ? "First wrong values" : "First unexpected records";
             };

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
@@ -70,6 +71,7 @@ public final class CrashTestRun extends RecordedRun {
     private InputThrottle.Rate rate;
     private HistoryFile history;
     private CrashWorkload workload;
+    private Future<?> waitReports = CompletableFuture.completedFuture(null);
     private boolean hasReported;
 
     /**
@@ -210,7 +212,8 @@ public final class CrashTestRun extends RecordedRun {
         rig.watch().awaitInSync();
         rig.watch().poll(ClusterWatch.Pace.IDLE);
         common.say("Starting the application ...");
-        var unused = background.submit(new WaitReporter(workload.loop().app.state(), surroundings()::say)::run);
+        WaitReporter waits = new WaitReporter(workload.loop().app.state(), surroundings()::say);
+        waitReports = background.submit(waits::run);
     }
 
     private PeriodLoop.Surroundings surroundings() {
@@ -295,6 +298,8 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     protected void onEnd() {
+        waitReports.cancel(true);
+
         // Ctrl-C interrupts this thread, and must not leave the history without its end.
         CompletableFuture.runAsync(this::judge, background).join();
     }

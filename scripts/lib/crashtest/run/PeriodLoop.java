@@ -53,6 +53,9 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** Each fault gets at least a second of input, for which such an application needs this many seconds. */
     private static final int SLOW_FACTOR = 10;
 
+    /** Judging a longer history after each fault would take more time than the faults themselves. */
+    private static final int MAX_RECORDS_FOR_PROGRESS = 100_000;
+
     /** What the loop needs from the engine. */
     interface Surroundings {
         /** Returns true while a fault lasts that the engine tracks. This must be thread-safe. */
@@ -192,6 +195,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         isInPeriod = false;
         periodWait.close();
 
+        if (app.feeder().count() <= MAX_RECORDS_FOR_PROGRESS
+                || state.plan.limits().failsFast()) {
+            showRow();
+        }
+    }
+
+    private void showRow() {
         CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
         surroundings.say("  " + ResultTexts.describeLastRow(soFar));
         hasFailed = soFar.verdict() == Verdict.Result.FAIL;

@@ -3,6 +3,7 @@ package scripts.lib.crashtest.app.live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,8 @@ import scripts.lib.crashtest.stacks.ThreadState;
 
 /** Makes the JVMs and the Python processes of an instance print their threads to its log. */
 final class ThreadDumps {
+    private static final String ANNOUNCEMENT =
+            "\ncrash-test is about to kill the application, and sends a signal for a thread dump.\n";
     private static final Duration DUMP_TIMEOUT = Duration.ofSeconds(2);
     private static final int MAX_PROCESSES = 4;
 
@@ -49,6 +52,10 @@ final class ThreadDumps {
                 .collect(Collectors.toCollection(ArrayList::new));
         if (processes.size() > MAX_PROCESSES) {
             return List.of();
+        }
+
+        if (!processes.isEmpty()) {
+            Files.writeString(log.path(), ANNOUNCEMENT, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
 
         // The children come first, because they may exit together with their parent.

@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 /** What can go wrong at a call. These are the columns of the table, in the order in which they are tested. */
 public enum CallFault {
     CRASH("a crash before", "crashed here"),
-    ERROR("a temporary error at", "got a temporary error here"),
+    ERROR("a temporary error at", "got an injected temporary error here"),
     LOST_RESPONSE("a lost response to", "done, but the response was lost here"),
-    STOP("a stop during the retries of", "kept failing here until SIGTERM"),
-    REBALANCE("a rebalance during the retries of", "kept failing here during a rebalance"),
+    STOP("a stop during a lasting failure of", "kept failing here until SIGTERM"),
+    REBALANCE("a rebalance during a lasting failure of", "kept failing here during a rebalance"),
     PAUSE("a pause until a takeover, just before", "paused here until the takeover"),
     OVERTAKEN("a later record that overtook", "held here while later records went ahead");
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** Why a cell of the table has no result. */
 enum Gap {
-    SAME_AS_PREVIOUS(false, "The whole transaction is retried, so its first statement covers this."),
+    SAME_AS_PREVIOUS(false, "A retry would begin with the transaction's first statement, which covers this."),
     SAME_AS_CRASH(false, "A commit that never succeeds is the same as a crash before it."),
     SAME_AS_PAUSE(false, "The group itself rejects a commit after a rebalance, as in the column PAUSE."),
     KEEPS_ORDER(false, "Kafka's clients keep their requests in order."),

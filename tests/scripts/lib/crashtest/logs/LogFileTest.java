@@ -123,6 +123,7 @@ class LogFileTest {
             psycopg2.OperationalError: connection to server at "127.0.0.1", port 5432 failed: Connection refused
             Error: connect ECONNREFUSED 127.0.0.1:6379
             ERROR localhost:8080 responded with 500
+            ERROR localhost:99999 refused the connection
             """);
 
         assertEquals(

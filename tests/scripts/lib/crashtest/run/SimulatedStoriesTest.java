@@ -55,7 +55,7 @@ class SimulatedStoriesTest {
                         "3 Kafka: commit, done, although call 2 was never repeated successfully"),
                 steps(story));
         assertTrue(story.text("conclusion").endsWith("Mark the record as done only after call 2."));
-        assertTrue(story.list("sameStory").contains("a stop during the retries of call 2"), story.toString());
+        assertTrue(story.list("sameStory").contains("a stop during a lasting failure of call 2"), story.toString());
         assertTrue(story.list("sameStory").toString().contains("the row"), story.toString());
         assertFalse(verdict.toString().contains("--output-delay"), verdict.toString());
     }

@@ -73,7 +73,7 @@ class SimulatedTableTest {
         assertEquals("fail", verdict.text("verdict"));
         assertTrue(verdict.list("causes")
                 .toString()
-                .contains("a stall, which followed a rebalance during the retries of call 1"));
+                .contains("a stall, which followed a rebalance during a lasting failure of call 1"));
     }
 
     @Test

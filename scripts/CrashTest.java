@@ -45,7 +45,6 @@ import scripts.lib.experiments.explore.ExploreOptions;
         customSynopsis = "crash-test [--input TOPIC] [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test -- python3 relay.py",
-            "./jbang crash-test --input orders --output invoices -- python3 relay.py",
             "./jbang crash-test --input orders --output invoices -- docker run shop:latest"
         },
         description = {

@@ -22,7 +22,8 @@ public final class LogErrors {
 
     /** librdkafka begins a line with its level as a number. */
     private static final Pattern LEVEL = Pattern.compile(
-            "\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b|^%[0-3]\\|[\\d.]+\\|"
+            "\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b"
+ + "|^%[0-3]\\|[\\d.]+\\|"
                 + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?<word>error|fatal):|\\[(?:error|fatal)])");
 
     /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */

@@ -41,7 +41,7 @@ class FoundOptionsTest {
 
     @Test
     void theFileGivesTheCommandBackWithThePlaceholderOfADependency() throws IOException {
-        String awkward = "it's \"#1\" \\d+\tü %20\n";
+        String awkward = "it's \"#1\" \\d+\t\u00fc %20\n";
 
         FoundOptions found =
                 find(Optional.of("orders"), List.of("invoices"), "app", "db://localhost:5432/shop", awkward, "");

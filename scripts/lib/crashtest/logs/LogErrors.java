@@ -21,10 +21,10 @@ public final class LogErrors {
                     + "(?<text>(?:[\\w$]++\\.)*+[\\w$]*(?:Exception|Error|Throwable)(?: \\[\\w+])?(?::.*)?|panic: .*)");
 
     /** librdkafka begins a line with its level as a number. */
-    private static final Pattern LEVEL = Pattern.compile(
-            "\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b"
- + "|^%[0-3]\\|[\\d.]+\\|"
-                + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?<word>error|fatal):|\\[(?:error|fatal)])");
+    private static final Pattern LEVEL =
+            Pattern.compile("\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b"
+                    + "|^%[0-3]\\|[\\d.]+\\|"
+                    + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?<word>error|fatal):|\\[(?:error|fatal)])");
 
     /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */
     private static final String MESSAGE_PREFIX = "^[\\s:|\\]-]*(\\d+ --- .*? : )?";

@@ -34,10 +34,10 @@ public final class JvmDump {
                     + "|UniBlockingAwait");
 
     /** These frames call the application for a record, a request or a scheduled task. */
-    private static final Pattern HANDLER = Pattern.compile(
-            "springframework\\.kafka\\.listener|streams\\.processor|reactive\\.messaging"
-                + "|micronaut\\.configuration\\.kafka|camel\\.processor|HttpServlet|httpserver"
- + "|ScheduledMethodRunnable");
+    private static final Pattern HANDLER =
+            Pattern.compile("springframework\\.kafka\\.listener|streams\\.processor|reactive\\.messaging"
+                    + "|micronaut\\.configuration\\.kafka|camel\\.processor|HttpServlet|httpserver"
+                    + "|ScheduledMethodRunnable");
 
     /** The first rule that matches a thread's library frames applies. */
     private static final List<Map.Entry<Pattern, Set<Wait>>> RULES = List.of(

@@ -40,7 +40,8 @@ class ThreadDumpsTest {
             ProcessBuilder builder =
                     new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
             builder.environment().put("PYTHONFAULTHANDLER", "1");
-            ProcessTree program = new ProcessTree(builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+            ProcessTree program =
+                    new ProcessTree(builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
 
             server.setSoTimeout(60_000);
             try (Socket client = server.accept()) {

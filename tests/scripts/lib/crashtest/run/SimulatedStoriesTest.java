@@ -71,6 +71,7 @@ class SimulatedStoriesTest {
         assertTrue(stories.get(1).text("conclusion").contains("call 2 never succeeded. Retry the call"));
     }
 
+    /** The last row has no story, because a crash at a write also discards the commit that doesn't wait for it. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         COMMITS_FIRST | inject crash at db: INSERT | before call 2 was done. Wait for call 2 before you commit.

@@ -75,11 +75,31 @@ class CrashTestFirstRunTest {
     @Test
     @Tag("nightly")
     void aMissingTopicEndsTheRunEarly() throws Exception {
-        CrashTestOutcome run =
-                run("--input in --output invoices " + onOneNode("crash app")).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = run("--input in --output out " + onOneNode("crash app"), "needs-topic")
+                .exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("neither wrote nor committed any record within 10 s"), run.text());
-        assertTrue(run.text().contains("add --output out."), run.text());
+        assertTrue(run.text().contains("--create-topic prices"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void anErrorForEveryRecordEndsTheRunEarly() throws Exception {
+        CrashTestOutcome run = run("--input in --output out " + onOneNode("crash app"), "rejects-all")
+                .exits(Cli.INCOMPLETE);
+
+        assertTrue(run.lastLine().contains("If it rejects the records"), run.text());
+        assertTrue(run.text().contains("has no amount."), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void aFailedStartIsNoticedEvenIfTheProcessLivesOn() throws Exception {
+        String options = "--input in --output out --startup-timeout 20s " + onOneNode("crash app");
+
+        CrashTestOutcome run = run(options, "survives-failed-start").exits(Cli.INCOMPLETE);
+
+        assertTrue(run.lastLine().contains("logged that it failed to start, but it didn't exit"), run.text());
     }
 
     @Test
@@ -90,6 +110,6 @@ class CrashTestFirstRunTest {
         CrashTestOutcome run = run(options, "announces-start", "never-commits").exits(Cli.ANOMALY);
 
         assertEquals(1, run.verdict().whole("lost"), run.text());
-        assertTrue(run.text().contains("began to read past the record"), run.text());
+        assertTrue(run.text().contains("never fetched the record again"), run.text());
     }
 }

@@ -58,6 +58,7 @@ public final class SampleApp {
         if (traits.contains("fetches-lazily") || traits.contains("marks-first")) {
             reading.put("auto.offset.reset", "earliest");
         }
+        reading.put("allow.auto.create.topics", !traits.contains("needs-topic"));
         consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
 
         Map<String, Object> writing = new HashMap<>(shared);
@@ -88,6 +89,10 @@ public final class SampleApp {
                 otherServers.add(
                         new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(trait.replaceFirst(".*:", ""))));
             }
+        }
+        if (traits.contains("survives-failed-start")) {
+            System.out.println("ERROR Can't open the port: java.net.BindException: Address already in use");
+            Thread.sleep(Long.MAX_VALUE);
         }
         if (traits.contains("prints-password")) {
             System.out.println("The password is " + System.getenv("DB_PASSWORD"));
@@ -171,6 +176,8 @@ public final class SampleApp {
             process(records);
             producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
             producer.commitTransaction();
+        } else if (traits.contains("rejects-all")) {
+            records.forEach(record -> System.out.println("ERROR The order " + record.key() + " has no amount."));
         } else if (traits.contains("never-commits")) {
             process(records);
         } else if (traits.contains("commits-first")) {
@@ -183,6 +190,10 @@ public final class SampleApp {
     }
 
     private void process(ConsumerRecords<String, String> records) throws Exception {
+        while (traits.contains("needs-topic")
+                && consumer.partitionsFor("prices").isEmpty()) {
+            Thread.sleep(200);
+        }
         for (ConsumerRecord<String, String> record : records) {
             if (traits.contains("needs-value") && record.value() == null) {
                 throw new IllegalArgumentException("The record has no value.");

@@ -32,7 +32,7 @@ public final class Advice {
                         + " safe settings for common frameworks.");
     }
 
-    /** Returns the advice for an application that began to read past an unfinished record. */
+    /** Returns the advice for an application that never fetched an unfinished record again. */
     public static String onResuming(History history) {
         return hasCommits(history)
                 ? "Make it resume from its committed offsets."

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.TcpSockets;
 import scripts.lib.crashtest.app.AppTimeouts;
@@ -132,13 +133,27 @@ final class AppDiagnosis {
             return Optional.of("The application looks for Kafka at a fixed address.");
         }
 
-        boolean needsOtherTopic = !topics.createsOnDemand()
-                && !hasAskedForInput()
-                && !topics.missing().isEmpty();
-        return needsOtherTopic
-                ? Optional.of("The application asks for another topic than "
-                        + setup.plan().topicNames().get(0) + ".")
-                : Optional.empty();
+        return topics.createsOnDemand() || hasAskedForInput() ? Optional.empty() : findOtherInput();
+    }
+
+    /** The broker creates a missing topic for some clients, so a wrong subscription may also succeed. */
+    private Optional<String> findOtherInput() throws InterruptedException {
+        String sign = "The application asks for another topic than "
+                + setup.plan().topicNames().get(0) + ".";
+        if (!topics.missing().isEmpty()) {
+            return Optional.of(sign);
+        }
+
+        List<String> read = traffic.fetchedPartitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .toList();
+        boolean readsDeclaredTopic = setup.plan().topicNames().stream().anyMatch(read::contains)
+                || setup.plan().preloads().stream().anyMatch(table -> read.contains(table.name()));
+        return read.isEmpty() || readsDeclaredTopic || !traffic.hasJoinedGroup()
+                ? Optional.empty()
+                : Optional.of(sign + " If " + read.get(0) + " is its input, pass --input " + read.get(0) + ".");
     }
 
     /** An error that the application also logs without input says nothing about the records. */

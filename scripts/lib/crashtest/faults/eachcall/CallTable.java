@@ -31,6 +31,20 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         Optional<Cell> cell(CallFault fault) {
             return cells.stream().filter(cell -> cell.fault == fault).findFirst();
         }
+
+        boolean hasRoomFor(Row other) {
+            return number == other.number
+                    && name().equals(other.name())
+                    && other.cells.stream().allMatch(cell -> cell(cell.fault).isEmpty());
+        }
+
+        Row plus(Row other) {
+            return new Row(
+                    number,
+                    target,
+                    call,
+                    Stream.concat(cells.stream(), other.cells.stream()).toList());
+        }
     }
 
     static Optional<Section> read(Event verdict) {

@@ -63,8 +63,9 @@ final class CellStory {
         }
 
         Evidence.UsualCall first = missing.get(0);
-        boolean wasUnawaited =
-                siteOf(first.number()).filter(site -> site.line().isEmpty()).isPresent();
+        boolean wasUnawaited = findSite(history, period, first.number())
+                .filter(site -> site.line().isEmpty())
+                .isPresent();
         return new LossDiagnosis(history, attempts, cell.fault(), first).conclude(wasUnawaited);
     }
 
@@ -74,10 +75,14 @@ final class CellStory {
         return history.header.sink() || isRedelivered ? Advice.onDuplicates(history) : "";
     }
 
-    private Optional<Evidence.CallSite> siteOf(int number) {
-        return period.all(Evidence.CallSite.class).stream()
+    /** Only a crash takes a thread dump. An earlier step's dump also applies if that step saw the same calls. */
+    private static Optional<Evidence.CallSite> findSite(History history, Period period, int number) {
+        return history.periods().stream()
+                .filter(other -> other.number <= period.number)
+                .filter(other -> other.all(Evidence.UsualCall.class).equals(period.all(Evidence.UsualCall.class)))
+                .flatMap(other -> other.all(Evidence.CallSite.class).stream())
                 .filter(site -> site.number() == number)
-                .findFirst();
+                .reduce((earlier, later) -> later);
     }
 
     /** A history of an earlier release has no calls, and its commits alone would make a misleading story. */
@@ -94,7 +99,9 @@ final class CellStory {
             boolean isHit = step.event().result() == Evidence.CallResult.HIT;
             String result = isAfterHit && step.event().isPromise() ? describeCommit() : "";
             narrator.add(
-                    step.event(), number, isHit ? cell.fault().result + describeSite(period, row.number()) : result);
+                    step.event(),
+                    number,
+                    isHit ? cell.fault().result + describeSite(history, period, row.number()) : result);
             isAfterHit |= isHit;
         }
         return narrator.lines();
@@ -110,11 +117,9 @@ final class CellStory {
     }
 
     /** Returns the end of a sentence, or nothing if no thread dump has shown where the call comes from. */
-    static String describeSite(Period period, int number) {
-        return period.all(Evidence.CallSite.class).stream()
-                .filter(site -> site.number() == number)
+    static String describeSite(History history, Period period, int number) {
+        return findSite(history, period, number)
                 .map(site -> site.line().map(line -> ", in " + line).orElse(", and no thread was waiting for it"))
-                .findFirst()
                 .orElse("");
     }
 }

@@ -149,6 +149,6 @@ final class LossDiagnosis {
     private Conclusion explainMissingDelivery() {
         return Conclusion.of(
                 Mechanism.NOT_DELIVERED_AGAIN,
-                "After the restart, the application began to read past the record. " + Advice.onResuming(history));
+                "After the restart, the application never fetched the record again. " + Advice.onResuming(history));
     }
 }

@@ -34,7 +34,7 @@ final class TableCheck implements HistoryCheck {
         for (Period period : periods) {
             TableReader reader = new TableReader(history, fates, period);
             List<Row> rows = reader.rows();
-            allRows.addAll(rows);
+            addRows(allRows, rows);
             if (period.end().isPresent()
                     && rows.stream()
                             .flatMap(row -> row.cells().stream())
@@ -72,6 +72,19 @@ final class TableCheck implements HistoryCheck {
         findings.add(new CallTable(allRows, guarantee));
         findings.addAll(describeCoverage(history, allRows));
         return findings;
+    }
+
+    /** Steps that aim different faults at the same call share its row. */
+    private static void addRows(List<Row> table, List<Row> rows) {
+        for (Row row : rows) {
+            Optional<Row> earlier =
+                    table.stream().filter(other -> other.hasRoomFor(row)).findFirst();
+            if (earlier.isPresent()) {
+                table.set(table.indexOf(earlier.get()), earlier.get().plus(row));
+            } else {
+                table.add(row);
+            }
+        }
     }
 
     private static List<Row> having(List<Row> rows, CallFault fault, Fate fate) {

@@ -26,7 +26,7 @@ final class TableProgress {
 
         if (fate.fails(history.header.guarantee())) {
             hasFailed = true;
-            String place = "call " + number + " (" + call + ")" + CellStory.describeSite(period, number);
+            String place = "call " + number + " (" + call + ")" + CellStory.describeSite(history, period, number);
             stage.journal().messages().accept("  " + CellStory.headline(history.inputs.id(input), fault, fate, place));
         }
         if (period.all(TestedCell.class).stream()

@@ -104,6 +104,17 @@ class SimulatedTableTest {
     }
 
     @Test
+    void stepsWithDifferentFaultsShareTheRowOfTheirCall() throws Exception {
+        design.bug = Bug.COMMITS_AT_STOP;
+
+        Event verdict = Simulation.of(design, "inject error at call 1;inject stop at call 1")
+                .verdict();
+
+        assertEquals(1, verdict.objects("calls").size(), verdict.toString());
+        assertEquals("once lost", row(verdict, "INSERT"));
+    }
+
+    @Test
     void aCallThatTheApplicationDoesNotMakeIsIncomplete() throws Exception {
         String text =
                 Simulation.of(design, "inject error at db: DELETE").verdict().text("text");

@@ -12,11 +12,15 @@
 
 package scripts;
 
+import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,9 +35,11 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.crashtest.options.ArgumentFiles;
 import scripts.lib.crashtest.options.CrashTestOptions;
+import scripts.lib.crashtest.options.EnvironmentPlaceholders;
 import scripts.lib.crashtest.run.CrashTestRun;
 import scripts.lib.crashtest.run.CrashTrials;
 import scripts.lib.crashtest.run.Discovery;
+import scripts.lib.crashtest.run.OutDirectory;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
@@ -53,8 +59,9 @@ import scripts.lib.experiments.explore.ExploreOptions;
                     + " worst moments, injects Kafka faults, and compares the output with the input. Without --input,"
                     + " it only watches the application, and prints the options that fit it.",
             "",
-            "@FILE, as the last option, reads further ones from a file, in which # starts a comment. The exit code is"
-                    + " 0 for PASS, 13 for FAIL and 14 for INCOMPLETE."
+            "@FILE, as the last option, reads further ones from a file, in which # starts a comment. The command line"
+                    + " overrides that file, and {env.NAME} stands for an environment variable. The exit code is 0"
+                    + " for PASS, 13 for FAIL and 14 for INCOMPLETE."
         })
 public class CrashTest implements Callable<Integer> {
     @Mixin
@@ -87,6 +94,11 @@ public class CrashTest implements Callable<Integer> {
             description = "Save the run's files in this new or empty directory (default: runs/<time>).")
     Path out;
 
+    @Option(
+            names = "--replace",
+            description = "Delete an earlier run in the --out directory. If it has other files, nothing is deleted.")
+    boolean replaces;
+
     @Mixin
     JUnitReport junit = new JUnitReport();
 
@@ -108,14 +120,15 @@ public class CrashTest implements Callable<Integer> {
     /** Runs the command in this process, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         List<String> arguments = List.of(args);
-        if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
-            try {
+        try {
+            if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
                 arguments = ArgumentFiles.expand(arguments, CommandSpec.forAnnotatedObject(new CrashTest()));
-            } catch (Cli.Exit e) {
-                err.println(Cli.printable(e.getMessage()));
-                err.flush();
-                return e.code;
             }
+            arguments = EnvironmentPlaceholders.expand(arguments, System.getenv());
+        } catch (Cli.Exit e) {
+            err.println(Cli.printable(e.getMessage()));
+            err.flush();
+            return e.code;
         }
 
         CrashTest script = new CrashTest();
@@ -132,22 +145,33 @@ public class CrashTest implements Callable<Integer> {
 
         explore.validate(common.spec.commandLine().getParseResult(), "--seed");
         explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
+        if (replaces && out == null) {
+            throw new Cli.Exit(Cli.USAGE, "--replace needs --out DIR.");
+        }
         junit.requireUsable();
         if (options.isDiscovery()) {
-            return new Discovery(options, common, Optional.ofNullable(out)).run();
+            return new Discovery(options, common, outDirectory()).run();
         }
         if (explore.isRequested()) {
             var setup =
                     new Exploration.Setup(explore, Optional.ofNullable(seed), out, NodesFolder.defaultDataDir(), "en");
-            var trials = new CrashTrials(CrashTest::runTrial, common, options, includesCalls || seed == null);
+            var trials = new CrashTrials(
+                    CrashTest::runTrial, common, options, outDirectory(), includesCalls || seed == null);
             return new Exploration(setup, junit, trials).run();
         }
         return runOnce(Optional.empty());
     }
 
+    private Optional<OutDirectory> outDirectory() {
+        Set<Path> ownFiles = Stream.concat(
+                        junit.file().stream(), Stream.ofNullable(common.events).map(File::toPath))
+                .collect(Collectors.toSet());
+        return Optional.ofNullable(out).map(path -> new OutDirectory(path, replaces, ownFiles));
+    }
+
     private int runOnce(Optional<Path> runningCluster) throws Exception {
         var runOptions = new RecordedRun.Options(common, junit, keep, runningCluster.isEmpty());
-        return new CrashTestRun(runOptions, options, out, runningCluster).runToVerdict();
+        return new CrashTestRun(runOptions, options, outDirectory(), runningCluster).runToVerdict();
     }
 
     /** Runs one schedule of an exploration. */

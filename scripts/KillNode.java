@@ -1557,6 +1557,8 @@ public class KillNode implements Callable<Integer> {
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
 
+    public static final String VERSION = "0.2.0";
+
     /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
     public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
         public final int code;
@@ -1573,7 +1575,7 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** The options of every script, what it prints, and how it reaches the cluster. */
-    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab 0.1.0")
+    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab " + VERSION)
     public static class Common {
         public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
         /** What cluster up writes for clients. */
@@ -2487,9 +2489,9 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * Words advice so that the user can type it. Messages use the launcher, as in {@code ./jbang cluster up}.
-     * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
-     * A user of the release JAR types {@code java -jar kraft-lab.jar cluster up}.
+     * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
+     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path, {@code jbang cluster@kraft-lab up} with
+     * JBang's catalog, or {@code java -jar kraft-lab.jar cluster up} with the release JAR.
      */
     public static final class Invocation {
         /** If the user started the release JAR, this system property holds the path that they typed. */
@@ -2500,22 +2502,65 @@ public class KillNode implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
+        /** Matches the files of the repository that messages refer to. */
+        private static final Pattern OWN_FILE =
+                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
+                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+
         private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
 
         private Invocation() {}
 
-        /** Adapts the commands in a message for the screen. Don't use it for JSON or for stored text. */
+        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
         public static String adapt(String message) {
+            // Messages must quote the user's own arguments unchanged.
             String javaCommand = System.getProperty("sun.java.command", "");
-            if (!message.contains(LAUNCHER)) {
-                return message;
+            String adapted = javaCommand.contains(LAUNCHER) ? message : adaptCommands(message);
+            return OWN_FILE.matcher(adapted)
+                    .replaceAll(file ->
+                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        }
+
+        /** Adapts the result of {@link #command}, but none of its arguments. */
+        public static String adaptCommand(String command) {
+            int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
+            return end < 0 ? command : adaptCommands(command.substring(0, end)) + command.substring(end);
+        }
+
+        private static String adaptCommands(String message) {
+            String jar = System.getProperty(JAR_PROPERTY);
+            if (jar != null) {
+                return startWith("java -jar " + quote(jar), message);
+            }
+            if (isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""))) {
+                return forCatalog(message);
+            }
+            return findLauncher()
+                    .filter(launcher -> !isInClone())
+                    .map(launcher -> startWith(quote(launcher.toString()), message))
+                    .orElse(message);
+        }
+
+        private static String locate(String file) {
+            if (isInClone()) {
+                return file;
             }
 
-            String jar = System.getProperty(JAR_PROPERTY);
-            if (jar != null && !javaCommand.contains(LAUNCHER)) {
-                return forJar(message, jar);
+            Optional<Path> launcher = findLauncher();
+            if (launcher.isPresent()) {
+                return quote(launcher.get().resolveSibling(file).toString());
             }
-            return isFromCatalog(System.getenv(), javaCommand) ? forCatalog(message) : message;
+            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
+        }
+
+        private static Optional<Path> findLauncher() {
+            return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
+                    .map(Path::of)
+                    .filter(Path::isAbsolute);
+        }
+
+        private static boolean isInClone() {
+            return Files.exists(Path.of("scripts/launcher/commands.sh"));
         }
 
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
@@ -2548,16 +2593,14 @@ public class KillNode implements Callable<Integer> {
         static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
             boolean isPlainJBang =
                     environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
-            // A user who mentions the launcher in an argument has one, and messages must quote that argument unchanged.
-            return isPlainJBang && javaCommand.startsWith("scripts.") && !javaCommand.contains(LAUNCHER);
+            return isPlainJBang && javaCommand.startsWith("scripts.");
         }
 
         static String forCatalog(String message) {
             return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
         }
 
-        static String forJar(String message, String jar) {
-            String start = "java -jar " + quote(jar);
+        static String startWith(String start, String message) {
             return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
         }
     }

@@ -22,7 +22,12 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          # The last version is the default.
+          java-version: |
+            25
+            17
+      - name: Put the newer JDK where the tests look for it
+        run: sudo mkdir -p /usr/lib/jvm && sudo ln -sfnT "${JAVA_HOME_25_X64:-$JAVA_HOME_25_ARM64}" /usr/lib/jvm/jdk-25
       - uses: mamba-org/setup-micromamba@v2
       - name: Run the nightly tier as root, in a clone that root owns
         run: |

@@ -22,6 +22,8 @@ jobs:
           distribution: temurin
           java-version: 17
       - run: mvn --batch-mode package
+      - name: Check that the tag names the JAR's version
+        run: test "$(java -jar target/release/kraft-lab.jar --version)" = "kraft-lab ${GITHUB_REF_NAME#v}"
       - name: Run a short lab with the JAR
         run: java -jar target/release/kraft-lab.jar lab --timeouts fast --records 10000
       - name: Attach the files to a draft, and publish it

@@ -38,7 +38,7 @@ public final class AllCommands {
         }
 
         // All commands print the same version.
-        if (args[0].equals("--version")) {
+        if (args[0].equals("--version") || args[0].equals("-V")) {
             run(aliases.get(0), Stream.of("--version"));
             return;
         }
@@ -56,7 +56,8 @@ public final class AllCommands {
     }
 
     private static void listCommands(List<Alias> aliases) {
-        System.out.println("Usage: java -jar kraft-lab.jar COMMAND [OPTION...]");
+        System.out.println("Usage: java -jar " + Invocation.quote(System.getProperty(Invocation.JAR_PROPERTY))
+                + " COMMAND [OPTION...]");
 
         String group = "";
         for (Alias alias : aliases) {

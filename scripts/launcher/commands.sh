@@ -41,6 +41,19 @@ command_names() {
   done
 }
 
+# Copies its input, with the commands and paths changed so that they work in the caller's directory.
+adapt_advice() {
+  local line='' launcher=''
+  printf -v launcher '%q' "$kl_self"
+  while IFS= read -r line; do
+    if [[ ! -e scripts/launcher/commands.sh ]]; then
+      [[ $line != *'./jbang '* ]] || line=${line%%./jbang *}$launcher" "${line#*./jbang }
+      [[ $line != *' docs/'* ]] || line="${line%% docs/*} $kl_repo/docs/${line#* docs/}"
+    fi
+    printf '%s\n' "$line"
+  done
+}
+
 # This text must fit on a screen of 80 by 24 characters, together with the prompt.
 print_first_steps() {
   printf '%s\n' \
@@ -61,6 +74,7 @@ print_first_steps() {
     '  ./jbang check-delivery       Check that no acknowledged record was lost' \
     '  ./jbang cluster down         Stop the cluster' \
     '' \
+    'Test your own application:     ./jbang crash-test -- COMMAND' \
     'List all commands:             ./jbang help' \
     "Show a command's options:      ./jbang perf --help"
 }
@@ -93,7 +107,7 @@ list_commands() {
     print_command "$name" "$description"
   done
   printf '\n%s\n' "'./jbang COMMAND --help' shows the examples and options of a command."
-  printf '%s\n' "Any other command is passed to JBang. './jbang --help' lists those commands."
+  printf '%s\n' "Any other command, such as 'run' or 'catalog', is passed to JBang."
 }
 
 # Exits if $1 is a tool of Apache Kafka that has an equivalent here, unless the user has an alias with that name.
@@ -108,7 +122,7 @@ reject_kafka_tool() {
   if is_command_name "$1" && is_known_to_jbang "$1"; then return 0; fi
 
   log "$1 is part of Apache Kafka, not of kraft-lab."
-  printf '%s\n' "$advice with the same options." >&2
+  printf '%s\n' "$advice with the same options." | adapt_advice >&2
   exit 2
 }
 
@@ -170,7 +184,7 @@ reject_unknown_command() {
   fi
 
   if ((${#kl_suggestions[@]} == 0)); then
-    log "Unknown command '$typed'. Run './jbang help' to list the commands."
+    log "Unknown command '$typed'. Run './jbang help' to list the commands." 2>&1 | adapt_advice >&2
   else
     printf -v choices ', %s' "${kl_suggestions[@]}"
     choices=${choices#, }

@@ -372,6 +372,7 @@
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/ByteSize.java
@@ -692,9 +693,11 @@
 //SOURCES ../lib/crashtest/logs/RefusedPorts.java
 //SOURCES ../lib/crashtest/options/ArgumentFiles.java
 //SOURCES ../lib/crashtest/options/CrashTestOptions.java
+//SOURCES ../lib/crashtest/options/EnvironmentPlaceholders.java
 //SOURCES ../lib/crashtest/options/FoundOptions.java
 //SOURCES ../lib/crashtest/options/InputOptions.java
 //SOURCES ../lib/crashtest/options/InputSource.java
+//SOURCES ../lib/crashtest/options/OptionOverrides.java
 //SOURCES ../lib/crashtest/options/ServiceOptions.java
 //SOURCES ../lib/crashtest/output/IdFinder.java
 //SOURCES ../lib/crashtest/output/IgnoredFields.java
@@ -702,6 +705,7 @@
 //SOURCES ../lib/crashtest/output/OutputRecorder.java
 //SOURCES ../lib/crashtest/report/CrashReport.java
 //SOURCES ../lib/crashtest/report/CrashResult.java
+//SOURCES ../lib/crashtest/report/CrashTestCases.java
 //SOURCES ../lib/crashtest/report/CrashTestChart.java
 //SOURCES ../lib/crashtest/report/CrashTestModel.java
 //SOURCES ../lib/crashtest/report/CrashTestPage.java
@@ -722,6 +726,7 @@
 //SOURCES ../lib/crashtest/run/Discovery.java
 //SOURCES ../lib/crashtest/run/FailureFiles.java
 //SOURCES ../lib/crashtest/run/Families.java
+//SOURCES ../lib/crashtest/run/OutDirectory.java
 //SOURCES ../lib/crashtest/run/PeriodLoop.java
 //SOURCES ../lib/crashtest/run/ReferenceRuns.java
 //SOURCES ../lib/crashtest/run/Replay.java

@@ -206,6 +206,7 @@
 //SOURCES ../lib/cluster/runtime/ExperimentCluster.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/ByteSize.java

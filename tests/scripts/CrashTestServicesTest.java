@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.crashtest.run.OutDirectory;
 import support.ChildArchive;
 import support.CrashTestOutcome;
 import support.Repository;
@@ -67,7 +69,9 @@ class CrashTestServicesTest {
                     "--dependency",
                     "api=127.0.0.1:" + server.getAddress().getPort(),
                     "--output-command",
-                    "cat " + rows);
+                    "cat " + rows,
+                    "--junit",
+                    directory.resolve("results.xml").toString());
             CrashTestOutcome run = run(
                             "crash app at each call;inject error at call 1;down api for 1s", options, "calls-server")
                     .exits(Cli.ANOMALY);
@@ -93,9 +97,24 @@ class CrashTestServicesTest {
                     .get(0)
                     .toString()
                     .startsWith("Dropped "));
+            assertEquals(Cli.VERSION, run.verdict().text("kraftLabVersion"));
+            assertExplainsTheFailure(Files.readString(directory.resolve("results.xml")), run);
+
+            new OutDirectory(run.out(), true, Set.of()).prepare();
+            assertFalse(Files.exists(run.out().resolve("verdict.json")));
         } finally {
             server.stop(0);
         }
+    }
+
+    private static void assertExplainsTheFailure(String xml, CrashTestOutcome run) {
+        String failure = xml.substring(xml.indexOf("name=\"Error at call 1\""), xml.indexOf("</failure>"));
+
+        assertTrue(failure.matches("(?s)name=\"Error at call 1\" time=\"\\d+\\.\\d+\".*"), failure);
+        assertTrue(failure.contains("here, in SampleApp.java:"), failure);
+        assertTrue(
+                failure.contains("Lost IDs: " + run.verdict().list("firstLost").get(0) + "\n"), failure);
+        assertTrue(failure.contains("Report: " + run.out().resolve("report.html")), failure);
     }
 
     @Test

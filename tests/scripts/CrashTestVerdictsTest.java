@@ -83,6 +83,26 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    void aDuplicateFailsExactlyOnce() throws Exception {
+        List<String> options = List.of("--output-command", "cat {state}/rows", "--guarantee", "exactly-once");
+        CrashTestOutcome run = run("crash app before commit", options, "sink").exits(Cli.ANOMALY);
+
+        List<String> rows = Files.readAllLines(out().resolve("state-1/rows"));
+        assertEquals(rows.size() - Set.copyOf(rows).size(), run.verdict().whole("duplicated"));
+        assertEquals(0, run.verdict().whole("lost"));
+    }
+
+    @Test
+    void aCountThatACrashResetsIsAWrongFinalValue() throws Exception {
+        CrashTestOutcome run = run("crash app", topicAnd("--compare final-values"), "counts-in-memory")
+                .exits(Cli.ANOMALY);
+
+        assertEquals(1, run.verdict().whole("wrong"));
+        String example = run.verdict().list("firstWrong").get(0).toString();
+        assertTrue(example.contains(String.valueOf(run.verdict().whole("input"))), example);
+    }
+
+    @Test
     void aRecordThatEndsInADeclaredRetryTopicIsLost() throws Exception {
         CrashTestOutcome run = run("crash app", topicAnd("--output later --output-delay 1s"), "retries")
                 .exits(Cli.ANOMALY);

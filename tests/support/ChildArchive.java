@@ -12,7 +12,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import scripts.KillNode;
@@ -71,13 +70,19 @@ public class ChildArchive {
         Path made = Path.of(FILE + "." + ProcessHandle.current().pid());
         List<String> command = new ArrayList<>(java("-XX:ArchiveClassesAtExit=" + made));
         command.add(ChildArchive.class.getName());
-        new ProcessBuilder(command)
+        int exitCode = new ProcessBuilder(command)
                 .directory(FILE.getParent().toFile()) // a JVM may crash as it writes an archive, and leaves its report
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .waitFor();
-        if (Files.exists(made)) Files.move(made, FILE, StandardCopyOption.REPLACE_EXISTING);
+        if (exitCode != 0) {
+            Files.deleteIfExists(made);
+            throw new IOException("The JVM that creates it exited with code " + exitCode + ".");
+        }
+        if (Files.exists(made)) {
+            Files.move(made, FILE, StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     /** Loads the classes in the JAR that contains the given class, without initializing them. */
@@ -127,8 +132,8 @@ public class ChildArchive {
             consumer.assign(List.of(new TopicPartition("none", 0)));
             consumer.poll(Duration.ofMillis(100));
             admin.describeCluster().nodes().get(1, TimeUnit.SECONDS);
-        } catch (TimeoutException expected) {
-            // there is none
+        } catch (TimeoutException | ExecutionException expected) {
+            // There is no cluster, so either this thread or the client gives up first.
         }
     }
 }

@@ -46,6 +46,7 @@ public final class SampleApp {
     private final Optional<SamplePrices> prices;
     private boolean isRestart;
     private boolean hasRetried;
+    private int count;
 
     private SampleApp(Path state, Set<String> traits) {
         this.state = state;
@@ -256,6 +257,10 @@ public final class SampleApp {
     }
 
     private ProducerRecord<String, String> outputFor(ConsumerRecord<String, String> input) {
+        if (traits.contains("counts-in-memory")) {
+            return new ProducerRecord<>("out", "count", String.valueOf(++count));
+        }
+
         var output = new ProducerRecord<>("out", traits.contains("rekey") ? null : input.key(), input.value());
         input.headers().forEach(output.headers()::add);
         return output;

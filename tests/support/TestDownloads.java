@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -117,6 +118,15 @@ public final class TestDownloads {
             TestCluster.Run build = MavenBuild.run("--quiet", "package", "-Dtest=ChecksumTest");
             if (build.code() != 0) {
                 problems.accept("Maven couldn't build the project: " + build.out());
+            }
+
+            // This build loads every plugin of the example, but runs no test.
+            Path service = MavenBuild.copyService(TestCluster.HOME.resolve("service"));
+            String jar = "-Dkraft-lab.jar=" + MavenBuild.RELEASE.resolve("kraft-lab.jar");
+            String log = MavenBuild.runIn(service, Map.of(), "verify", jar, "-Dcrash-test.options=--version")
+                    .out();
+            if (!log.contains("(crash-test)")) {
+                problems.accept("Maven couldn't build the Spring Boot example: " + log);
             }
         } catch (IOException e) {
             problems.accept("Maven couldn't be started: " + e.getMessage());

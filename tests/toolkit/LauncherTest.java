@@ -321,9 +321,23 @@ class LauncherTest extends LauncherFixture {
 
     /** Runs without Java: neither the list nor the suggestion may start a JVM. */
     private static Ended runWithoutJava(String... args) throws Exception {
-        String launcher = Repository.ROOT.resolve("jbang").toString();
-        String[] command = Stream.concat(Stream.of(launcher), Stream.of(args)).toArray(String[]::new);
-        return run(Map.of("JAVA_HOME", ""), "", command);
+        Stream<String> inClone =
+                Stream.of("bash", "-c", "cd \"$0\" && exec ./jbang \"$@\"", Repository.ROOT.toString());
+        return run(
+                Map.of("JAVA_HOME", ""),
+                "",
+                Stream.concat(inClone, Stream.of(args)).toArray(String[]::new));
+    }
+
+    @Test
+    void itsAdviceWorksOutsideTheClone() throws Exception {
+        Path root = Repository.ROOT.toRealPath();
+        for (String arguments : List.of("", "--help", "kafka-topics", "nonsense")) {
+            Ended ended = run(Map.of(), "", (root + "/jbang " + arguments).split(" "));
+
+            String text = ended.out() + ended.err();
+            assertTrue(text.contains(root + "/jbang ") && !text.contains("./jbang") && !text.contains(" docs/"), text);
+        }
     }
 
     /** Returns the groups that the launcher lists, with the aliases of each. */
@@ -392,6 +406,7 @@ class LauncherTest extends LauncherFixture {
         Ended listed = runWithoutJava("help");
         assertEquals(List.of(0, ""), List.of(listed.code(), listed.err()));
         assertEquals(listed.out(), runWithoutJava("help", ".*").out(), "./jbang help for what is no command");
+        assertEquals(listed.out(), runWithoutJava("--help").out());
         Map<String, String> descriptions = new HashMap<>();
         for (ContractTest.Alias alias : ContractTest.aliases()) descriptions.put(alias.name(), alias.description());
         StringBuilder expected = new StringBuilder("Usage: ./jbang COMMAND [OPTION...]\n");
@@ -411,7 +426,7 @@ class LauncherTest extends LauncherFixture {
                 listed.out().lines().filter(line -> line.length() > 80).toList(),
                 "over 80 columns");
         assertEquals(
-                List.of("Standalone scripts", "Run the lab"),
+                List.of("The six standalone scripts", "Run a whole test"),
                 List.copyOf(groups().keySet()).subList(0, 2));
     }
 
@@ -490,7 +505,7 @@ class LauncherTest extends LauncherFixture {
         Matcher known = Pattern.compile("kl_subcommands='([^']*)'")
                 .matcher(Files.readString(repo.resolve("scripts/launcher/commands.sh")));
         assertTrue(known.find());
-        Ended help = run("--help");
+        Ended help = run("--verbose", "--help");
         List<String> listed = Pattern.compile("(?m)^  ([a-z]+) {2,}[A-Z]")
                 .matcher(help.out() + help.err())
                 .results()

@@ -44,7 +44,8 @@ class LintTest {
                 "actionlint",
                 ".github/workflows/test.yml",
                 ".github/workflows/nightly.yml",
-                ".github/workflows/release.yml");
+                ".github/workflows/release.yml",
+                "examples/spring-boot-service/.github/workflows/verify.yml");
     }
 
     @Test

@@ -3,8 +3,11 @@ package toolkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -16,6 +19,7 @@ import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.core.cli.Cli;
 import support.FileServer;
 import support.MavenBuild;
+import support.Postgres;
 import support.Repository;
 import support.TestCluster;
 
@@ -65,6 +69,42 @@ class MavenTest {
             assertTrue(lines.get(lines.size() - 1).startsWith("PASS: "), lab.toString());
             assertTrue(server.requested.size() <= MAX_REQUESTS, server.requested.toString());
             assertEquals(List.of(), server.missing);
+        }
+    }
+
+    /** The first build downloads the JAR, and the later ones must not need to. */
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void aCopyOfTheSpringServicePassesTwiceAndFailsWithItsBug() throws Exception {
+        Path service = MavenBuild.copyService(directory.resolve("my service"));
+        Files.writeString(service.resolve("steps.txt"), "set nodes 1\ninject crash at Kafka: write to invoices\n");
+        try (Postgres database = new Postgres();
+                FileServer release = new FileServer(MavenBuild.RELEASE)) {
+            Map<String, String> variables = new HashMap<>(database.environment());
+            variables.put("PGHOST", "127.0.0.1");
+            String[] verify = {
+                "--offline",
+                "verify",
+                "-Dkraft-lab.url=" + release.url() + "kraft-lab.jar",
+                "-Dkraft-lab.jar=" + directory.resolve("cache/kraft-lab.jar"),
+                "-Dcrash-test.options=--scenario steps.txt --rate 20"
+            };
+            for (int round = 0; round < 2; round++) {
+                String log =
+                        MavenBuild.runIn(service, variables, verify).exits(0).out();
+                assertTrue(log.contains("PASS: "), log);
+            }
+
+            Path options = service.resolve("crash-test.args");
+            Files.writeString(options, Files.readString(options).stripTrailing() + " --dual-write\n");
+            String log = MavenBuild.runIn(service, variables, verify).exits(1).out();
+
+            String junit = Files.readString(service.resolve("target/crash-test.xml"));
+            for (String text : List.of(log, junit)) {
+                assertTrue(text.contains("crashed here, in SpringBootOutbox.java:"), text);
+                assertTrue(text.contains("Repeat: java -jar " + directory + "/cache/kraft-lab.jar crash-test"), text);
+            }
+            assertEquals(1, release.requested.size(), release.requested.toString());
         }
     }
 

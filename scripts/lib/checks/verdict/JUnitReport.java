@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -64,7 +67,13 @@ public final class JUnitReport {
     }
 
     private final Map<TestCase, TestResult> results = new LinkedHashMap<>();
+    private final Map<TestCase, Duration> durations = new HashMap<>();
     private Callable<List<TestCase>> expectedTestCases = List::of;
+    private String output = "";
+
+    public Optional<Path> file() {
+        return Optional.ofNullable(file);
+    }
 
     /** Creates the file's directory. Exits if the file isn't writable, or contains something other than XML. */
     public void requireUsable() throws IOException {
@@ -208,6 +217,15 @@ public final class JUnitReport {
         addError(new TestCase(className, name), reason);
     }
 
+    public void setDuration(TestCase testCase, Duration duration) {
+        durations.put(testCase, duration);
+    }
+
+    /** Sets the text that a CI server shows as the output of the whole suite. */
+    public void setOutput(String text) {
+        output = text;
+    }
+
     private void mergeResult(TestCase testCase, Status status, String message) {
         results.merge(testCase, new TestResult(status, message), TestResult::worse);
     }
@@ -235,11 +253,27 @@ public final class JUnitReport {
         out.writeAttribute("failures", String.valueOf(count(Status.FAILURE)));
         out.writeAttribute("errors", String.valueOf(count(Status.ERROR)));
         out.writeAttribute("skipped", String.valueOf(count(Status.SKIPPED)));
+        if (!durations.isEmpty()) {
+            out.writeAttribute("time", inSeconds(durations.values().stream().reduce(Duration.ZERO, Duration::plus)));
+        }
 
         for (Map.Entry<TestCase, TestResult> entry : results.entrySet()) {
             writeTestCase(entry.getKey(), entry.getValue(), out);
         }
+        if (!output.isEmpty()) {
+            out.writeCharacters("\n  ");
+            out.writeStartElement("system-out");
+            out.writeCharacters(printableLines(output));
+        }
         out.writeEndDocument();
+    }
+
+    private static String inSeconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.3f", duration.toMillis() / 1e3);
+    }
+
+    private static String printableLines(String text) {
+        return text.lines().map(Cli::printable).collect(Collectors.joining("\n"));
     }
 
     private long count(Status status) {
@@ -248,16 +282,18 @@ public final class JUnitReport {
                 .count();
     }
 
-    private static void writeTestCase(TestCase testCase, TestResult result, XMLStreamWriter out)
-            throws XMLStreamException {
+    private void writeTestCase(TestCase testCase, TestResult result, XMLStreamWriter out) throws XMLStreamException {
         out.writeCharacters("\n  ");
         out.writeStartElement("testcase");
         out.writeAttribute("classname", Cli.printable(testCase.className));
         out.writeAttribute("name", Cli.printable(testCase.name));
+        if (durations.containsKey(testCase)) {
+            out.writeAttribute("time", inSeconds(durations.get(testCase)));
+        }
 
         if (result.status != Status.PASSED) {
             // Some CI servers show only the attribute, and others show only the element's text.
-            String message = result.message.lines().map(Cli::printable).collect(Collectors.joining("\n"));
+            String message = printableLines(result.message);
             out.writeStartElement(result.status.elementName());
             out.writeAttribute("message", message.split("\n\n", 2)[0]);
             out.writeCharacters(message);

@@ -51,6 +51,8 @@ public class ClusterWatch {
     /** When the controller of each epoch was elected, as outages has it. */
     private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
 
+    private final SnapshotHistory history = new SnapshotHistory();
+
     private volatile WatchIsr isrs;
     private volatile LeaderWatch leaders;
     private volatile WatchIsr.Snapshot snapshot;
@@ -143,6 +145,7 @@ public class ClusterWatch {
         if (now.controller() >= 0) {
             highestEpoch = Math.max(highestEpoch, now.quorum().epoch());
         }
+        history.add(now);
         snapshot = now;
         listener.accept(now);
         return false;
@@ -174,6 +177,12 @@ public class ClusterWatch {
         return met.get();
     }
 
+    /** Like {@link #await}, but also finds out since when the condition has been true. */
+    public SnapshotHistory.Onset awaitOnset(String condition, long earliestNanos, Predicate<WatchIsr.Snapshot> test)
+            throws Exception {
+        return history.findOnset(await(condition, test), earliestNanos, test);
+    }
+
     /** Lets the poll pass that may already be running. It can show a node that has just been killed as healthy. */
     public void skipRunningPoll(String condition) throws Exception {
         if (isrs != null) {
@@ -200,6 +209,10 @@ public class ClusterWatch {
     }
 
     public WatchIsr.Snapshot awaitInSync() throws Exception {
-        return await("in-sync", s -> s.topics().keySet().containsAll(topics) && WatchIsr.Until.IN_SYNC.test(s));
+        return await("in-sync", this::isInSync);
+    }
+
+    public boolean isInSync(WatchIsr.Snapshot seen) {
+        return seen.topics().keySet().containsAll(topics) && WatchIsr.Until.IN_SYNC.test(seen);
     }
 }

@@ -17,6 +17,7 @@ public final class FoundCluster extends ExperimentCluster {
 
     public FoundCluster(Settings settings, Cli.Common common, Messages words) {
         super(settings, common, words);
+        found = true;
     }
 
     /** Names the cluster whose nodes will be broken, and whoever reads it has time to think better of it. */
@@ -49,7 +50,6 @@ public final class FoundCluster extends ExperimentCluster {
 
     @Override
     public void up(Consumer<String> report) {
-        found = true;
         up = true;
         report.accept(words.text("external.found"));
     }

@@ -58,6 +58,8 @@ public class Cli {
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
 
+    public static final String VERSION = "0.2.0";
+
     /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
     public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
         public final int code;
@@ -74,7 +76,7 @@ public class Cli {
     }
 
     /** The options of every script, what it prints, and how it reaches the cluster. */
-    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab 0.1.0")
+    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab " + VERSION)
     public static class Common {
         public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
         /** What cluster up writes for clients. */

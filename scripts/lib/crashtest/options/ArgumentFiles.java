@@ -8,15 +8,13 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
@@ -36,27 +34,27 @@ public final class ArgumentFiles {
 
     /** Throws {@link Cli.Exit} if a file is unreadable, or if picocli would misread it. */
     public static List<String> expand(List<String> arguments, CommandSpec command) {
-        List<String> expanded = new ArrayList<>();
-        Deque<String> rest = new ArrayDeque<>(arguments);
+        List<OptionOverrides.Occurrence> options = new ArrayList<>();
         List<String> application = List.of();
-        while (!rest.isEmpty() && rest.peek().matches("(?s)@.+|-(?!-$).*")) {
-            String argument = rest.remove();
-            OptionSpec option = command.optionsMap().get(argument);
-            if (argument.startsWith("@")) {
-                // Options after the file must not end up in an application's command at the end of the file.
-                List<String> own = read(Path.of(argument.substring(1)));
-                int end = own.contains("--") ? own.indexOf("--") : own.size();
-                expanded.addAll(own.subList(0, end));
-                application = end < own.size() ? own.subList(end, own.size()) : application;
-            } else {
-                expanded.add(argument);
-                if (option != null && option.arity().min() > 0 && !rest.isEmpty()) {
-                    expanded.add(rest.remove());
-                }
+        ListIterator<String> typed = arguments.listIterator();
+        while (typed.hasNext() && arguments.get(typed.nextIndex()).matches("(?s)@.+|-(?!-$).*")) {
+            String argument = typed.next();
+            if (!argument.startsWith("@")) {
+                options.add(OptionOverrides.Occurrence.read(argument, typed, command, false));
+                continue;
             }
+
+            // Options after the file must not end up in an application's command at the end of the file.
+            List<String> own = read(Path.of(argument.substring(1)));
+            ListIterator<String> stored = own.listIterator();
+            while (stored.hasNext() && own.get(stored.nextIndex()).matches("(?s)-(?!-$).*")) {
+                options.add(OptionOverrides.Occurrence.read(stored.next(), stored, command, true));
+            }
+            application = stored.hasNext() ? own.subList(stored.nextIndex(), own.size()) : application;
         }
 
-        expanded.addAll(rest.isEmpty() ? application : rest);
+        List<String> expanded = new ArrayList<>(new OptionOverrides(options).arguments());
+        expanded.addAll(typed.hasNext() ? arguments.subList(typed.nextIndex(), arguments.size()) : application);
         return expanded;
     }
 

@@ -76,6 +76,7 @@ public final class CrashTestOptions {
             "--guarantee",
             "--max-stall",
             "--fail-fast",
+            "--replace",
             "--keep");
 
     /** These options select the faults or the result files of one particular run. */
@@ -86,6 +87,7 @@ public final class CrashTestOptions {
             "--seed",
             "--with-calls",
             "--out",
+            "--replace",
             "--events",
             "--junit",
             "--json");

@@ -73,7 +73,7 @@ public final class CrashReport extends RunReport {
 
         paragraphs.add("Report: " + Cli.printable(folder.file("report.html")) + "\n"
                 + result.repeatCommand()
-                        .map(command -> "Repeat: " + Cli.printable(Invocation.adapt(command)) + "\n")
+                        .map(command -> "Repeat: " + Cli.printable(Invocation.adaptCommand(command)) + "\n")
                         .orElse("")
                 + wrap(end.text()));
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
@@ -94,7 +94,7 @@ public final class CrashReport extends RunReport {
     }
 
     private String wrap(String sentence) {
-        return TerminalWidth.wrap(Cli.printable(sentence), width);
+        return TerminalWidth.wrap(Invocation.adapt(Cli.printable(sentence)), width);
     }
 
     private static String lines(String heading, List<String> items) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.report.Html;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 
 /** Renders the HTML report of a crash test. The page has no script. */
 final class CrashTestPage {
@@ -79,6 +80,7 @@ final class CrashTestPage {
         ResultTexts.examples(result, SHOWN_EXAMPLES)
                 .forEach((heading, examples) -> main.add(Html.of("h2", heading)).add(preformatted(examples)));
         result.repeatCommand()
+                .map(Invocation::adaptCommand)
                 .ifPresent(
                         command -> main.add(Html.of("h2", "Repeat the failure")).add(preformatted(List.of(command))));
         result.remarks().notes().forEach(note -> main.add(Html.of("p", note).with("class", "note")));

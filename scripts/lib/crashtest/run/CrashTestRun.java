@@ -1,7 +1,6 @@
 package scripts.lib.crashtest.run;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -24,7 +23,6 @@ import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.os.OwnFiles;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.app.WaitReporter;
 import scripts.lib.crashtest.app.live.AppDirectories;
@@ -58,7 +56,7 @@ public final class CrashTestRun extends RecordedRun {
             List.of(SCENARIO_FILE, HistoryFile.NAME, FailureFiles.FAILURE_FILE, FailureFiles.MISSING_FILE), List.of());
 
     private final CrashTestOptions options;
-    private final Path out;
+    private final Optional<OutDirectory> out;
     private final Optional<Path> runningCluster;
     private final boolean keepsCluster;
     private final CrashVerdict verdict;
@@ -77,10 +75,11 @@ public final class CrashTestRun extends RecordedRun {
     /**
      * Describes a run, but starts nothing yet.
      *
-     * @param out null for a new directory under runs/
+     * @param out is empty for a new directory under runs/
      * @param runningCluster the directory of an empty cluster to use instead of a new one
      */
-    public CrashTestRun(Options runOptions, CrashTestOptions options, Path out, Optional<Path> runningCluster) {
+    public CrashTestRun(
+            Options runOptions, CrashTestOptions options, Optional<OutDirectory> out, Optional<Path> runningCluster) {
         super(runOptions);
         this.options = options;
         this.out = out;
@@ -158,19 +157,13 @@ public final class CrashTestRun extends RecordedRun {
     }
 
     /** The application's logs and state have names that the user's own files could have too. */
-    private LabFolder newFolder() throws IOException {
-        if (out == null) {
+    private LabFolder newFolder() throws IOException, InterruptedException {
+        if (out.isEmpty()) {
             return LabFolder.create(Clock.systemDefaultZone(), FILES);
         }
-        requireUnused(out);
-        return new LabFolder(out, FILES);
-    }
 
-    static void requireUnused(Path out) throws IOException {
-        if (Files.exists(out) && !(Files.isDirectory(out) && OwnFiles.isEmpty(out))) {
-            throw new Cli.Exit(
-                    Cli.REFUSED, out + " already exists and isn't an empty directory. Choose another with --out.");
-        }
+        out.get().prepare();
+        return new LabFolder(out.get().path(), FILES);
     }
 
     static Path clustersDirectory() {
@@ -314,8 +307,8 @@ public final class CrashTestRun extends RecordedRun {
                     Entry.Ending.ABORTED, 0, Optional.of(common.exit(e).getMessage()), List.of());
             judgement = Families.judge(new History(List.of(setup.run().header(), end)::forEach, List.of()));
         }
-        verdict.set(
-                judgement, new FailureFiles(options, common, folder, setup.run().secrets(), judgement).save(scenario));
+        var failureFiles = new FailureFiles(options, common, folder, setup.run().secrets(), judgement);
+        verdict.set(judgement, failureFiles.save(scenario), folder.absolute().resolve("report.html"));
     }
 
     private void recordEnd() throws Exception {

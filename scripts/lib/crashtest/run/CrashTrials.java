@@ -1,9 +1,11 @@
 package scripts.lib.crashtest.run;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -11,6 +13,7 @@ import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.faults.Family;
@@ -22,6 +25,7 @@ import scripts.lib.experiments.explore.Trials;
 /** The runs of {@code crash-test --explore}. */
 public final class CrashTrials extends Trials {
     private final CrashTestOptions options;
+    private final Optional<OutDirectory> out;
     private final boolean includesCalls;
 
     /**
@@ -29,7 +33,12 @@ public final class CrashTrials extends Trials {
      *
      * @param includesCalls false to keep the schedules that a seed had in earlier releases
      */
-    public CrashTrials(Runner crashTest, Cli.Common common, CrashTestOptions options, boolean includesCalls)
+    public CrashTrials(
+            Runner crashTest,
+            Cli.Common common,
+            CrashTestOptions options,
+            Optional<OutDirectory> out,
+            boolean includesCalls)
             throws Exception {
         super(
                 crashTest,
@@ -43,6 +52,20 @@ public final class CrashTrials extends Trials {
                         includesCalls ? "explore.app-seed-with-calls" : "explore.seed"));
         this.includesCalls = includesCalls;
         this.options = options;
+        this.out = out;
+    }
+
+    @Override
+    protected void prepareDirectory(Path directory, Messages messages) throws IOException, InterruptedException {
+        if (replacesEarlierResults()) {
+            out.orElseThrow().prepare();
+        } else {
+            super.prepareDirectory(directory, messages);
+        }
+    }
+
+    private boolean replacesEarlierResults() {
+        return out.filter(OutDirectory::replaces).isPresent();
     }
 
     private static ClusterOptions clusterFor(CrashTestOptions options) throws Exception {

@@ -35,9 +35,9 @@ public final class Discovery {
 
     private final CrashTestOptions options;
     private final Cli.Common common;
-    private final Optional<Path> out;
+    private final Optional<OutDirectory> out;
 
-    public Discovery(CrashTestOptions options, Cli.Common common, Optional<Path> out) {
+    public Discovery(CrashTestOptions options, Cli.Common common, Optional<OutDirectory> out) {
         this.options = options;
         this.common = common;
         this.out = out;
@@ -84,12 +84,12 @@ public final class Discovery {
         }
     }
 
-    private Path createDirectory() throws IOException {
+    private Path createDirectory() throws IOException, InterruptedException {
         if (out.isEmpty()) {
             return OwnFiles.create(Path.of("runs"), LabFolder.name(Clock.systemDefaultZone()));
         }
-        CrashTestRun.requireUnused(out.get());
-        return Files.createDirectories(out.get());
+        out.get().prepare();
+        return Files.createDirectories(out.get().path());
     }
 
     /** An application that rejects the records may still write them to a dead-letter topic. */
@@ -124,7 +124,7 @@ public final class Discovery {
             common.out.flush();
         }
 
-        String next = Invocation.adapt(Invocation.command("crash-test", List.of("@" + file)));
+        String next = Invocation.adaptCommand(Invocation.command("crash-test", List.of("@" + file)));
         common.say(
                 found.isComplete()
                         ? "Nothing has been tested yet. The options are in %s. To run the test: %s"

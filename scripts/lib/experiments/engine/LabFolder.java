@@ -66,6 +66,11 @@ public final class LabFolder implements Closeable {
         }
     }
 
+    /** Returns true if a run has marked the directory as its own. */
+    public static boolean isRun(Path directory) {
+        return OwnFiles.isMarked(directory, RUN);
+    }
+
     public static String name(Clock clock) {
         return DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(clock));
     }

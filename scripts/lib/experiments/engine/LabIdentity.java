@@ -19,9 +19,9 @@ public record LabIdentity(String runId, String student, String machine) {
         return new LabIdentity(compactTimestamp, Cli.printable(student.strip()), LocalMachine.name());
     }
 
-    /** Adds the known values to an event or a JSON file. */
+    /** Adds the known values, and the version of kraft-lab, to an event or a JSON file. */
     public EventFields addTo(EventFields fields) {
-        fields.with("run", runId);
+        fields.with("run", runId).with("kraftLabVersion", Cli.VERSION);
         if (!student.isEmpty()) {
             fields.with("student", student);
         }

@@ -40,6 +40,10 @@ public class LabJournal implements Closeable {
 
         public final List<String> lines = new ArrayList<>();
         public String meaning = "";
+
+        /** If the meaning contains a text from the scenario, this is the meaning without that text. */
+        Optional<String> observedMeaning = Optional.empty();
+
         public Duration took = Duration.ZERO;
         /** The part of it spent waiting for Kafka: elections, session timeouts, restarts, catching up. */
         public Duration waited = Duration.ZERO;
@@ -182,7 +186,12 @@ public class LabJournal implements Closeable {
         emit("phase", "phase", step.title, "state", "end", "ms", step.took.toMillis());
     }
 
-    private Step step() {
+    /** Removes the scenario's own explanations, because any of them may assume a fault that had no effect. */
+    public void withdrawDeclaredMeanings() {
+        steps.forEach(step -> step.meaning = step.observedMeaning.orElse(step.meaning));
+    }
+
+    Step step() {
         return steps.get(steps.size() - 1);
     }
 

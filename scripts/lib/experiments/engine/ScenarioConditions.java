@@ -1,10 +1,12 @@
 package scripts.lib.experiments.engine;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.SnapshotHistory;
 import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTask;
@@ -13,6 +15,9 @@ import scripts.lib.faults.node.Faults;
 
 /** Runs a scenario's "await" actions, and reports how long each condition took. */
 final class ScenarioConditions {
+    /** The state of the replicas when a condition became true, and how long that took. */
+    private record Met(WatchIsr.ReplicaCounts total, LabJournal.Since since) {}
+
     private final Rig rig;
     private final ClusterWatch watch;
     private final Faults faults;
@@ -52,19 +57,27 @@ final class ScenarioConditions {
         journal.waited(since.until(watch.sinceElection(epoch)), "seen.controller", elected.controller(), epoch);
     }
 
+    /** Only the snapshots after the latest change count. */
+    private Met awaitSnapshot(String name, LabJournal.Since since, Predicate<WatchIsr.Snapshot> condition)
+            throws Exception {
+        SnapshotHistory.Onset onset = watch.awaitOnset(name, since.nanoTime(), condition);
+        return new Met(onset.snapshot().total(), since.until(onset.age()));
+    }
+
     private void awaitNoQuorum(LabJournal.Since since) throws Exception {
-        watch.await("no-quorum", WatchIsr.Until.NO_QUORUM);
+        Met met = awaitSnapshot("no-quorum", since, WatchIsr.Until.NO_QUORUM);
         ClusterRoles roles = rig.cluster().roles();
         journal.waited(
-                since,
+                met.since,
                 "seen.no-quorum",
                 roles.votersWithout(faults.missing()),
                 roles.voters().size());
     }
 
     private void awaitNewLeaders(LabJournal.Since since) throws Exception {
-        watch.await("new-leaders", now -> now.alive() && now.partitions().allMatch(this::hasWorkingLeader));
-        journal.waited(since, "seen.new-leaders");
+        Met met = awaitSnapshot(
+                "new-leaders", since, now -> now.alive() && now.partitions().allMatch(this::hasWorkingLeader));
+        journal.waited(met.since, "seen.new-leaders");
     }
 
     private boolean hasWorkingLeader(TopicPartitionInfo partition) {
@@ -74,12 +87,13 @@ final class ScenarioConditions {
     }
 
     private void awaitOutOfIsr(LabJournal.Since since) throws Exception {
-        var total = watch.await(
-                        "out-of-isr",
-                        now -> now.alive() && faults.missing().stream().allMatch(id -> isOut(id, now)))
-                .total();
-        journal.waited(
+        Met met = awaitSnapshot(
+                "out-of-isr",
                 since,
+                now -> now.alive() && faults.missing().stream().allMatch(id -> isOut(id, now)));
+        var total = met.total;
+        journal.waited(
+                met.since,
                 "seen.out-of-isr",
                 total.inSync(),
                 total.replicas(),
@@ -93,16 +107,16 @@ final class ScenarioConditions {
     }
 
     private void awaitUnderReplicated(LabJournal.Since since) throws Exception {
-        var total = watch.await(
-                        "under-replicated", now -> now.alive() && now.total().underReplicated() > 0)
-                .total();
-        journal.waited(since, "seen.under-replicated", total.underReplicated(), total.partitions());
+        Met met = awaitSnapshot(
+                "under-replicated", since, now -> now.alive() && now.total().underReplicated() > 0);
+        journal.waited(met.since, "seen.under-replicated", met.total.underReplicated(), met.total.partitions());
     }
 
     private void awaitInSync(LabJournal.Since since) throws Exception {
         watch.skipRunningPoll("in-sync");
-        var total = watch.awaitInSync().total();
-        journal.waited(since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
+        Met met = awaitSnapshot("in-sync", since, watch::isInSync);
+        var total = met.total;
+        journal.waited(met.since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
     }
 
     private void awaitWrites(LabJournal.Since since, long changedNanos) throws Exception {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -226,6 +227,9 @@ public final class ScenarioRun implements FaultSite {
         String text = meaning.isEmpty() ? texts.usualMeaning(stepAction) : String.join(" ", meaning);
         Integer earlierStep = stepsByMeaning.putIfAbsent(text, journal.steps.size());
         journal.end(earlierStep == null || text.isEmpty() ? text : journal.text("scenario.as-in", earlierStep));
+        if (meaning.removeAll(declaredMeaning)) {
+            journal.step().observedMeaning = Optional.of(String.join(" ", meaning));
+        }
         meaning.clear();
         declaredMeaning.clear();
         hasUnmetExpectation = false;

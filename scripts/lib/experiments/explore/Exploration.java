@@ -79,13 +79,11 @@ public final class Exploration {
         }
     }
 
-    private Path createDirectory() throws IOException {
+    private Path createDirectory() throws IOException, InterruptedException {
         if (setup.out == null) {
             return OwnFiles.create(Path.of("runs"), LabFolder.name(Clock.systemDefaultZone()));
         }
-        if (Files.exists(setup.out) && !OwnFiles.isEmpty(setup.out.toRealPath())) {
-            throw new Cli.Exit(Cli.REFUSED, messages.text("explore.out-used", setup.out));
-        }
+        trials.prepareDirectory(setup.out, messages);
         return Files.createDirectories(setup.out);
     }
 

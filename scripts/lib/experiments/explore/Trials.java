@@ -1,6 +1,7 @@
 package scripts.lib.experiments.explore;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,9 @@ import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
 
 /** Runs a command with one schedule at a time. The subclasses adapt an exploration to lab and to crash-test. */
@@ -52,6 +55,13 @@ public abstract class Trials {
 
     /** Returns true if every run uses the same topics and groups, and needs them to be empty. */
     protected abstract boolean needsEmptyCluster();
+
+    /** Throws {@link Cli.Exit} if the results can't be saved in the directory that the user has chosen. */
+    protected void prepareDirectory(Path directory, Messages messages) throws IOException, InterruptedException {
+        if (Files.exists(directory) && !OwnFiles.isEmpty(directory.toRealPath())) {
+            throw new Cli.Exit(Cli.REFUSED, messages.text("explore.out-used", directory));
+        }
+    }
 
     /** Returns the "set" lines of every scenario. */
     protected List<String> settings() {

@@ -200,17 +200,25 @@ public final class LabRun extends RecordedRun {
         ScenarioTargets.checkMembers(scenario, LabConsumers.MEMBERS);
         if (planned instanceof ProcessCluster embedded) {
             checkTargets(embedded, words);
+        } else if (planned instanceof FoundCluster) {
+            planned.askRoles();
+            checkNodes(planned.roles(), words);
+        } else {
+            checkNodes(ClusterRoles.CLASSIC, words);
         }
         scenario.requireValid(common);
         return planned;
     }
 
-    private void checkTargets(ProcessCluster planned, Messages words) throws Exception {
-        ClusterShape shape = planned.expectedShape();
-        ClusterRoles roles = ProcessCluster.rolesOf(shape);
+    private void checkNodes(ClusterRoles roles, Messages words) {
         LabScenario expanded = readScenario(words, roles);
         expanded.checkNodes(roles);
         scenario.errors.addAll(expanded.errors);
+    }
+
+    private void checkTargets(ProcessCluster planned, Messages words) throws Exception {
+        ClusterShape shape = planned.expectedShape();
+        checkNodes(ProcessCluster.rolesOf(shape), words);
         ScenarioTargets.checkRacks(scenario, shape);
 
         // An existing cluster or the user's programs can have further topics and groups.
@@ -406,6 +414,9 @@ public final class LabRun extends RecordedRun {
 
     @Override
     protected void onEnd() {
+        if (producer.wireFaults.hasMissed() || transactions.wireFaults.hasMissed()) {
+            journal.withdrawDeclaredMeanings();
+        }
         if (checks != null) {
             checks.close();
         }

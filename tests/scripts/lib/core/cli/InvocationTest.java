@@ -12,7 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CreateTopic;
+import scripts.Lab;
 import support.ChildArchive;
+import support.Repository;
 
 /** Tests that advice names the command that the user can type. */
 class InvocationTest {
@@ -30,7 +32,6 @@ class InvocationTest {
         assertFalse(Invocation.isFromCatalog(LAUNCHER, "scripts.Cluster up"));
         assertFalse(Invocation.isFromCatalog(Map.of(), "scripts.Cluster up"));
         assertFalse(Invocation.isFromCatalog(CATALOG, "AllTests"));
-        assertFalse(Invocation.isFromCatalog(CATALOG, "scripts.KillNode 1 --start-command ./jbang start-node {id}"));
     }
 
     @Test
@@ -44,7 +45,7 @@ class InvocationTest {
     void namesTheReleaseJarAsTheUserTypedIt() {
         assertEquals(
                 "Run java -jar '$1/kraft-lab.jar' cluster up first.",
-                Invocation.forJar("Run ./jbang cluster up first.", "$1/kraft-lab.jar"));
+                Invocation.startWith("java -jar '$1/kraft-lab.jar'", "Run ./jbang cluster up first."));
     }
 
     @Test
@@ -67,15 +68,40 @@ class InvocationTest {
         assertFalse(help.contains("./jbang"), help);
 
         String launcherError = createTopic(LAUNCHER, "--list");
-        assertTrue(launcherError.contains("'./jbang watch-isr --once'"), launcherError);
+        assertTrue(launcherError.contains("'/clone/jbang watch-isr --once'"), launcherError);
+    }
+
+    @Test
+    void messagesQuoteTheUsersOwnLauncherUnchanged() throws Exception {
+        String error = createTopic(CATALOG, "--nonsense=./jbang start-node");
+
+        assertTrue(error.contains("./jbang start-node"), error);
+    }
+
+    @Test
+    void pathsToTheManualWorkOutsideTheClone() throws Exception {
+        String fromLauncher = run(Lab.class, LAUNCHER, temp, "--help");
+        assertTrue(fromLauncher.contains(" /clone/docs/guides/scenarios.md"), fromLauncher);
+
+        String fromCatalog = run(Lab.class, CATALOG, temp, "--help").replaceAll("\\s+", " ");
+        assertTrue(fromCatalog.contains("docs/guides/scenarios.md in kraft-lab's repository"), fromCatalog);
+
+        String inClone = run(Lab.class, LAUNCHER, Repository.ROOT, "--help");
+        assertTrue(inClone.contains("./jbang lab") && !inClone.contains("/clone"), inClone);
     }
 
     private String createTopic(Map<String, String> environment, String option) throws Exception {
+        return run(CreateTopic.class, environment, temp, option);
+    }
+
+    private String run(Class<?> script, Map<String, String> environment, Path directory, String option)
+            throws Exception {
         List<String> command = new ArrayList<>(ChildArchive.java());
-        command.addAll(List.of(CreateTopic.class.getName(), option));
+        command.addAll(List.of(script.getName(), option));
         Path output = temp.resolve("output");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.directory(directory.toFile());
         builder.environment().remove("KRAFT_LAB_LAUNCHER");
         builder.environment().putAll(environment);
 

@@ -68,6 +68,32 @@ class ArgumentFilesTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --rate 5 --keep                      | --keep --rate=9      | --rate=9 --keep
+        --dependency a=h:1 --dependency b=h:2 | --dependency a=h:3  | --dependency a=h:3 --dependency b=h:2
+        --input in --input-value x           | --input-value y      | --input in --input-value y
+        --input-header a:1 --input-header b:2 | --input-header b:3  | --input-header a:1 --input-header b:3
+        --output out                         | --output out         | --output out
+        --setup --rate --rate 1              | --rate 2             | --setup --rate --rate 2
+        """)
+    void theCommandLineOverridesTheFileInAnyOrder(String stored, String typed, String expected) throws IOException {
+        String file = file(stored.getBytes(UTF_8));
+
+        assertEquals(expected, String.join(" ", expand((typed + " " + file).split(" "))));
+        assertEquals(expected, String.join(" ", expand((file + " " + typed).split(" "))));
+    }
+
+    @Test
+    void aFurtherOutputOrInputIsAdded() throws IOException {
+        String stored = "--input in --input-value x --output out";
+        String typed = "--output dead --input more --input-value y";
+
+        assertEquals(
+                stored + " " + typed,
+                String.join(" ", expand((file(stored.getBytes(UTF_8)) + " " + typed).split(" "))));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         --id-in-value '(\\d+)' | write a backslash twice
         --input-value {"id":"{id}"} | Put the whole argument in single quotes

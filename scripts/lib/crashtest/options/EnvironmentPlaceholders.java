@@ -1,0 +1,39 @@
+package scripts.lib.crashtest.options;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import scripts.lib.core.cli.Cli;
+
+/** Replaces {env.NAME} in the arguments of crash-test with the value of an environment variable. */
+public final class EnvironmentPlaceholders {
+    /** Maven and other programs have their own ${env.NAME}, which the application must get unchanged. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\$)\\{env\\.(\\w+)}");
+
+    private EnvironmentPlaceholders() {}
+
+    /** Throws {@link Cli.Exit} if a variable isn't set. */
+    public static List<String> expand(List<String> arguments, Map<String, String> environment) {
+        List<String> missing = arguments.stream()
+                .flatMap(argument -> PLACEHOLDER.matcher(argument).results())
+                .map(placeholder -> placeholder.group(1))
+                .filter(name -> !environment.containsKey(name))
+                .distinct()
+                .toList();
+        if (!missing.isEmpty()) {
+            String subject = missing.size() == 1
+                    ? "variable " + missing.get(0) + " isn't"
+                    : "variables " + String.join(", ", missing) + " aren't";
+            throw new Cli.Exit(
+                    Cli.USAGE,
+                    "The environment " + subject + " set, but the options use {env." + missing.get(0) + "}.");
+        }
+
+        return arguments.stream()
+                .map(argument -> PLACEHOLDER
+                        .matcher(argument)
+                        .replaceAll(placeholder -> Matcher.quoteReplacement(environment.get(placeholder.group(1)))))
+                .toList();
+    }
+}

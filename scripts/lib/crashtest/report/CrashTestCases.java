@@ -1,0 +1,125 @@
+package scripts.lib.crashtest.report;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Explanation;
+import scripts.lib.crashtest.checks.Judgement;
+import scripts.lib.crashtest.history.Period;
+
+/** Presents the rows of a result as JUnit test cases. A failure must be understandable without the build's log. */
+record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
+    static final String TEST_CLASS = "crash-test";
+
+    private static final int MAX_IDS = 20;
+
+    void addTo(JUnitReport junit, String lastLine) {
+        Map<String, Integer> occurrences = new HashMap<>();
+        Iterator<Period> periods = judgement.history.periods().iterator();
+        for (CrashResult.Row row : result.rows()) {
+            int occurrence = occurrences.merge(row.title(), 1, Integer::sum);
+            var test = new JUnitReport.TestCase(
+                    TEST_CLASS, row.title() + (occurrence == 1 ? "" : " (" + occurrence + ")"));
+            if (row.verdict().isEmpty()) {
+                junit.addSkipped(test, "Skipped, because " + row.reason().orElseThrow() + ".");
+                continue;
+            }
+
+            Period period = periods.next();
+            switch (row.verdict().get()) {
+                case FAIL -> junit.addResult(test, describeFailure(row, period, lastLine));
+                case PASS -> junit.addResult(test, null);
+                case INCOMPLETE -> junit.addError(test, describeDoubt(lastLine));
+            }
+            period.end().ifPresent(end -> junit.setDuration(test, Duration.between(period.start.at(), end.at())));
+        }
+        junit.setOutput(paragraphs(Stream.of(Stream.of(lastLine), tables(), untested(), Stream.of(links()))));
+    }
+
+    /** Returns the reason for an incomplete result, with the signs of what went wrong. */
+    String describeDoubt(String reason) {
+        Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
+        return paragraphs(
+                Stream.of(Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log, Stream.of(links())));
+    }
+
+    private String describeFailure(CrashResult.Row row, Period period, String lastLine) {
+        Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
+        return paragraphs(Stream.of(
+                Stream.of(describeCounts(row) + lastLine),
+                findings(finding -> finding.rows().contains(row.title())),
+                examples(period),
+                log,
+                Stream.of(links())));
+    }
+
+    private static String describeCounts(CrashResult.Row row) {
+        if (row.counts().isEmpty()) {
+            return "";
+        }
+        return Quantity.of(row.counts().get(Differences.Kind.LOST)) + " lost, "
+                + Quantity.of(row.counts().get(Differences.Kind.DUPLICATED)) + " duplicated, "
+                + Quantity.of(row.counts().get(Differences.Kind.WRONG)) + " wrong. ";
+    }
+
+    private Stream<String> findings(Predicate<Explanation> applies) {
+        return result.remarks().findings().stream()
+                .filter(applies)
+                .map(finding -> FindingTexts.toText(finding, text -> Invocation.adapt(Cli.printable(text))));
+    }
+
+    /** A comparison with a reference run has examples only for the run as a whole. */
+    private Stream<String> examples(Period period) {
+        int[] lost = judgement
+                .differences()
+                .map(differences -> differences.inputs(period.number, Differences.Kind.LOST))
+                .orElseGet(() -> new int[0]);
+        if (lost.length == 0) {
+            return ResultTexts.examples(result, MAX_IDS).entrySet().stream()
+                    .map(group -> group.getKey() + " of the whole run:\n  " + String.join("\n  ", group.getValue()));
+        }
+
+        String ids = IntStream.of(lost)
+                .limit(MAX_IDS)
+                .mapToObj(judgement.history.inputs::id)
+                .collect(Collectors.joining(", "));
+        return Stream.of("Lost IDs: " + ids + (lost.length > MAX_IDS ? ", ... (missing.txt has all)" : ""));
+    }
+
+    private Stream<String> tables() {
+        return result.sections().stream()
+                .map(section -> (TextTable.of(
+                                        section.table(), section.table().get(0).size()) + "\n"
+                                + String.join("\n", section.legend()))
+                        .stripTrailing());
+    }
+
+    private Stream<String> untested() {
+        List<String> gaps = result.remarks().untested();
+        return gaps.isEmpty() ? Stream.empty() : Stream.of("Not tested:\n  " + String.join("\n  ", gaps));
+    }
+
+    private String links() {
+        List<String> lines = new ArrayList<>(List.of("Report: " + report));
+        result.repeatCommand().map(Invocation::adaptCommand).ifPresent(command -> lines.add("Repeat: " + command));
+        return String.join("\n", lines);
+    }
+
+    private static String paragraphs(Stream<Stream<String>> groups) {
+        return groups.flatMap(group -> group).filter(text -> !text.isEmpty()).collect(Collectors.joining("\n\n"));
+    }
+}

@@ -1,0 +1,128 @@
+package scripts.lib.crashtest.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.engine.LabFolder;
+
+/**
+ * The directory that --out names. With --replace, an earlier run in it is deleted, but never anything else.
+ *
+ * @param ownFiles the files that other options of this command write, which may be in the directory too
+ */
+public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
+    /** The marker and the lock stay, so that an interrupted deletion leaves a directory that can be replaced. */
+    private static final Pattern MARKER = Pattern.compile("\\.kraft-lab(-lock)?");
+
+    private static final Pattern RUN_FILE = Pattern.compile("(events\\.jsonl|history\\.jsonl|verdict\\.json"
+            + "|report\\.html|SHA256SUMS|(scenario|failure|missing|sink-\\d+)\\.txt"
+            + "|(setup|sink-errors|app-\\d+|companion-\\d+)\\.log)(\\.new)?|(state|companion|reference)-\\d+");
+
+    /** An exploration has a directory for each run that it keeps. */
+    private static final Pattern TRIAL = Pattern.compile("schedule-\\d+|trial");
+
+    /** Throws {@link Cli.Exit} unless the directory is unused afterwards. */
+    public void prepare() throws IOException, InterruptedException {
+        if (!Files.exists(path) || OwnFiles.isEmpty(path)) {
+            return;
+        }
+        if (!replaces) {
+            throw refusal("already exists and isn't an empty directory"
+                    + (LabFolder.isRun(path) ? ". To delete the earlier run in it, add --replace" : ""));
+        }
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw refusal("is a file or a link, so --replace leaves it alone");
+        }
+
+        if (LabFolder.isRun(path)) {
+            deleteRun();
+        } else {
+            deleteExploration();
+        }
+    }
+
+    @SuppressWarnings("try") // The lock is only held.
+    private void deleteRun() throws IOException, InterruptedException {
+        try (RunLock lock = RunLock.take(path, "The directory " + path, "a crash-test that replaces a run")) {
+            delete(filesOfRun(path));
+        }
+    }
+
+    private void deleteExploration() throws IOException, InterruptedException {
+        List<Path> entries = entries(path);
+        boolean hasTrials = entries.stream().anyMatch(OutDirectory::isTrial);
+        for (Path entry : entries) {
+            if (isTrial(entry)) {
+                filesOfRun(entry);
+                if (RunLock.isHeld(entry)) {
+                    throw refusal("is in use by another exploration");
+                }
+            } else if (!hasTrials || !entry.endsWith(FailureFiles.FAILURE_FILE)) {
+                throw refuseForeign(entry);
+            }
+        }
+        delete(entries);
+    }
+
+    private static boolean isTrial(Path entry) {
+        return matches(TRIAL, entry) && !Files.isSymbolicLink(entry) && LabFolder.isRun(entry);
+    }
+
+    /** Throws {@link Cli.Exit} if the directory has any other file, as that of a lab does. */
+    private List<Path> filesOfRun(Path run) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path entry : entries(run)) {
+            if (matches(RUN_FILE, entry)) {
+                files.add(entry);
+            } else if (!matches(MARKER, entry)) {
+                throw refuseForeign(entry);
+            }
+        }
+        return files;
+    }
+
+    private List<Path> entries(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> ownFiles.stream().noneMatch(own -> isSamePath(own, entry)))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static boolean isSamePath(Path first, Path second) {
+        return first.toAbsolutePath().normalize().equals(second.toAbsolutePath().normalize());
+    }
+
+    private static boolean matches(Pattern name, Path entry) {
+        return name.matcher(entry.getFileName().toString()).matches();
+    }
+
+    private void delete(List<Path> entries) {
+        for (Path entry : entries) {
+            try {
+                OwnFiles.delete(entry);
+                Files.deleteIfExists(entry); // The call above leaves a broken link.
+            } catch (IOException e) {
+                throw new Cli.Exit(Cli.FAILED, "Cannot delete " + entry + ": " + OwnFiles.reason(e) + ".");
+            }
+        }
+    }
+
+    private Cli.Exit refuseForeign(Path entry) {
+        return refusal("contains " + path.relativize(entry) + ", which isn't part of a run of crash-test, so --replace"
+                + " has deleted nothing");
+    }
+
+    private Cli.Exit refusal(String problem) {
+        return new Cli.Exit(Cli.REFUSED, path + " " + problem + ". You can choose another directory with --out.");
+    }
+}

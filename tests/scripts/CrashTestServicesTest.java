@@ -107,7 +107,7 @@ class CrashTestServicesTest {
         }
     }
 
-    private static void assertExplainsTheFailure(String xml, CrashTestOutcome run) {
+    private static void assertExplainsTheFailure(String xml, CrashTestOutcome run) throws IOException {
         String failure = xml.substring(xml.indexOf("name=\"Error at call 1\""), xml.indexOf("</failure>"));
 
         assertTrue(failure.matches("(?s)name=\"Error at call 1\" time=\"\\d+\\.\\d+\".*"), failure);

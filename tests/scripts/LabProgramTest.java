@@ -83,14 +83,17 @@ class LabProgramTest {
         assertFalse(Files.exists(directory.resolve("run")), "the lab must not create any directory");
     }
 
-    @Test
-    void rejectsUnknownNodeBeforeStartingCluster() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"embedded", "docker"})
+    void rejectsUnknownNodeBeforeStartingCluster(String runtime) throws Exception {
         Path scenario = Files.writeString(directory.resolve("f"), "kill 4");
         Path data = directory.resolve("data");
 
         TestCluster.Run run = TestCluster.run(
                 Lab::run,
-                ("--scenario " + scenario + " --data-dir " + data + " --out " + directory + "/run").split(" "));
+                ("--runtime " + runtime + " --scenario " + scenario + " --data-dir " + data + " --out " + directory
+                                + "/run")
+                        .split(" "));
 
         String expectedError = scenario + ", line 1: The cluster has no node 4. Use one of its node IDs: 1, 2, 3.\n";
         assertEquals(List.of(Cli.USAGE, expectedError), List.of(run.code(), run.err()));

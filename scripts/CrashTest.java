@@ -35,7 +35,6 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.crashtest.options.ArgumentFiles;
 import scripts.lib.crashtest.options.CrashTestOptions;
-import scripts.lib.crashtest.options.EnvironmentPlaceholders;
 import scripts.lib.crashtest.run.CrashTestRun;
 import scripts.lib.crashtest.run.CrashTrials;
 import scripts.lib.crashtest.run.Discovery;
@@ -119,19 +118,19 @@ public class CrashTest implements Callable<Integer> {
 
     /** Runs the command in this process, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
+        CrashTest script = new CrashTest();
         List<String> arguments = List.of(args);
         try {
             if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
                 arguments = ArgumentFiles.expand(arguments, CommandSpec.forAnnotatedObject(new CrashTest()));
             }
-            arguments = EnvironmentPlaceholders.expand(arguments, System.getenv());
+            arguments = script.options.placeholders.expand(arguments, System.getenv());
         } catch (Cli.Exit e) {
             err.println(Cli.printable(e.getMessage()));
             err.flush();
             return e.code;
         }
 
-        CrashTest script = new CrashTest();
         return script.common.run(script, out, err, arguments.toArray(String[]::new));
     }
 
@@ -147,6 +146,9 @@ public class CrashTest implements Callable<Integer> {
         explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
         if (replaces && out == null) {
             throw new Cli.Exit(Cli.USAGE, "--replace needs --out DIR.");
+        }
+        if (replaces) {
+            OutDirectory.requireOutside(out, options.sourceFiles());
         }
         junit.requireUsable();
         if (options.isDiscovery()) {
@@ -177,7 +179,11 @@ public class CrashTest implements Callable<Integer> {
     /** Runs one schedule of an exploration. */
     private static int runTrial(List<String> args, Path clusterDirectory) throws Exception {
         CrashTest trial = new CrashTest();
-        trial.common.configure(trial, ExperimentCluster.quiet(), event -> {}, args);
+        trial.common.configure(
+                trial,
+                ExperimentCluster.quiet(),
+                event -> {},
+                trial.options.placeholders.expand(args, System.getenv()));
         return trial.runOnce(Optional.of(clusterDirectory));
     }
 }

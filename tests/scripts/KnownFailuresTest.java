@@ -103,6 +103,7 @@ class KnownFailuresTest {
 
         assertTrue(report("missed").contains("<h2>What happened</h2>"));
         assertFalse(report("missed").contains(": It was late."));
+        assertFalse(Files.readString(directory.resolve("missed/notebook.md")).contains("\nIt was late."));
         assertFalse(report("missed").contains("transaction.version=2"));
     }
 

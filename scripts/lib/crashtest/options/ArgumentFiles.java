@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -36,6 +37,7 @@ public final class ArgumentFiles {
     public static List<String> expand(List<String> arguments, CommandSpec command) {
         List<OptionOverrides.Occurrence> options = new ArrayList<>();
         List<String> application = List.of();
+        Optional<String> strayWord = Optional.empty();
         ListIterator<String> typed = arguments.listIterator();
         while (typed.hasNext() && arguments.get(typed.nextIndex()).matches("(?s)@.+|-(?!-$).*")) {
             String argument = typed.next();
@@ -50,7 +52,21 @@ public final class ArgumentFiles {
             while (stored.hasNext() && own.get(stored.nextIndex()).matches("(?s)-(?!-$).*")) {
                 options.add(OptionOverrides.Occurrence.read(stored.next(), stored, command, true));
             }
+            boolean hasStrayWord =
+                    stored.hasNext() && !own.get(stored.nextIndex()).equals("--");
+            strayWord = hasStrayWord
+                    ? Optional.of("'" + own.get(stored.nextIndex()) + "' in " + argument.substring(1))
+                    : strayWord;
             application = stored.hasNext() ? own.subList(stored.nextIndex(), own.size()) : application;
+        }
+
+        // Another command would replace that word, together with any options after it.
+        if (strayWord.isPresent() && typed.hasNext()) {
+            throw new Cli.Exit(
+                    Cli.USAGE,
+                    strayWord.get()
+                            + " is neither an option nor a value. Quote a value with spaces, and put '--' before a"
+                            + " command.");
         }
 
         List<String> expanded = new ArrayList<>(new OptionOverrides(options).arguments());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -233,6 +234,8 @@ public final class CrashTestOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
 
+    public final EnvironmentPlaceholders placeholders = new EnvironmentPlaceholders();
+
     // validate() sets these.
     Launcher launcher;
     InputPlan plan;
@@ -361,18 +364,32 @@ public final class CrashTestOptions {
     /** Returns the arguments that test the same application with another scenario. */
     public List<String> argumentsWith(Path scenarioFile, Cli.Common common) {
         List<String> typed = TypedOptions.withScenario(scenarioFile, common, name -> !NOT_REPEATED.contains(name));
-        return Stream.of(typed, List.of("--"), command).flatMap(List::stream).toList();
+        return Stream.of(typed, List.of("--"), command)
+                .flatMap(List::stream)
+                .map(placeholders::restore)
+                .toList();
     }
 
     /** Returns the user's own options, for a file that a discovery completes. */
     public List<TypedOptions.Typed> repeatedOptions() {
         return TypedOptions.inOrder(spec.commandLine().getParseResult()).stream()
                 .filter(option -> !NOT_REPEATED.contains(option.name()))
+                .map(option ->
+                        new TypedOptions.Typed(option.name(), option.value().map(placeholders::restore)))
                 .toList();
     }
 
+    /** Returns the files that the run reads, as far as they could be the results of an earlier run. */
+    public List<Path> sourceFiles() {
+        Stream<Path> scenarioFile = Stream.ofNullable(scenario).map(Path::of);
+        return Stream.concat(scenarioFile, input.files.stream())
+                .filter(Files::exists)
+                .toList();
+    }
+
+    /** Returns the application's command as the user wrote it. */
     public List<String> command() {
-        return command;
+        return command.stream().map(placeholders::restore).toList();
     }
 
     RecordId idLocation() {

@@ -75,6 +75,9 @@ final class OptionOverrides {
             boolean isHeader = typed.name().equals(InputSource.HEADER);
             return hasOneTarget(typed) && (!isHeader || nameBefore(":", typed).equals(nameBefore(":", other)));
         }
+        if (typed.name().equals(InputSource.TOPIC) && !hasOneTarget(typed)) {
+            return false; // Moving the input would separate it from its own options.
+        }
         return !typed.option.get().isMultiValue() || typed.value.equals(other.value);
     }
 

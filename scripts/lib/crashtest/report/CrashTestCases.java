@@ -53,17 +53,18 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
     /** Returns the reason for an incomplete result, with the signs of what went wrong. */
     String describeDoubt(String reason) {
         Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
-        return paragraphs(
-                Stream.of(Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log, Stream.of(links())));
+        return paragraphs(Stream.of(
+                Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log, notes(), Stream.of(links())));
     }
 
     private String describeFailure(CrashResult.Row row, Period period, String lastLine) {
         Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
         return paragraphs(Stream.of(
                 Stream.of(describeCounts(row) + lastLine),
-                findings(finding -> finding.rows().contains(row.title())),
+                findings(finding -> finding.rows().isEmpty() || finding.rows().contains(row.title())),
                 examples(period),
                 log,
+                notes(),
                 Stream.of(links())));
     }
 
@@ -98,6 +99,10 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
                 .mapToObj(judgement.history.inputs::id)
                 .collect(Collectors.joining(", "));
         return Stream.of("Lost IDs: " + ids + (lost.length > MAX_IDS ? ", ... (missing.txt has all)" : ""));
+    }
+
+    private Stream<String> notes() {
+        return result.remarks().notes().stream().map(Invocation::adapt);
     }
 
     private Stream<String> tables() {

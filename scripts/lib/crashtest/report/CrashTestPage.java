@@ -83,7 +83,9 @@ final class CrashTestPage {
                 .map(Invocation::adaptCommand)
                 .ifPresent(
                         command -> main.add(Html.of("h2", "Repeat the failure")).add(preformatted(List.of(command))));
-        result.remarks().notes().forEach(note -> main.add(Html.of("p", note).with("class", "note")));
+        result.remarks()
+                .notes()
+                .forEach(note -> main.add(Html.of("p", Invocation.adapt(note)).with("class", "note")));
 
         return HEAD + Html.of("title", "kraft-lab: " + runName) + "\n<style>" + style + "</style>\n</head>\n<body>"
                 + main + "</body>\n</html>\n";

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import scripts.lib.analysis.report.Html;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.history.Evidence;
@@ -86,7 +87,7 @@ final class FindingTexts {
 
     static Html toHtml(Explanation finding) {
         if (finding.story().isEmpty()) {
-            return Html.of("p", finding.summary());
+            return Html.of("p", Invocation.adapt(finding.summary()));
         }
 
         Story story = finding.story().get();
@@ -96,7 +97,7 @@ final class FindingTexts {
                 .with("class", "story")
                 .add(Html.of("h2", story.headline()))
                 .add(table);
-        sentences(finding).forEach(sentence -> section.add(Html.of("p", sentence)));
+        sentences(finding).forEach(sentence -> section.add(Html.of("p", Invocation.adapt(sentence))));
         return logLines(finding).isEmpty() ? section : section.add(Html.of("pre", lines(logLines(finding))));
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -24,11 +23,13 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
     private static final Pattern MARKER = Pattern.compile("\\.kraft-lab(-lock)?");
 
     private static final Pattern RUN_FILE = Pattern.compile("(events\\.jsonl|history\\.jsonl|verdict\\.json"
-            + "|report\\.html|SHA256SUMS|(scenario|failure|missing|sink-\\d+)\\.txt"
+            + "|report\\.html|SHA256SUMS|(scenario|schedule|failure|missing|sink-\\d+)\\.txt"
             + "|(setup|sink-errors|app-\\d+|companion-\\d+)\\.log)(\\.new)?|(state|companion|reference)-\\d+");
 
     /** An exploration has a directory for each run that it keeps. */
     private static final Pattern TRIAL = Pattern.compile("schedule-\\d+|trial");
+
+    private static final Pattern EXPLORATION_FILE = Pattern.compile("(failure|schedule)\\.txt");
 
     /** Throws {@link Cli.Exit} unless the directory is unused afterwards. */
     public void prepare() throws IOException, InterruptedException {
@@ -43,51 +44,53 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
             throw refusal("is a file or a link, so --replace leaves it alone");
         }
 
-        if (LabFolder.isRun(path)) {
-            deleteRun();
-        } else {
-            deleteExploration();
+        // The lock would add a file, so it is taken only in a directory that is known to be ours.
+        findEarlierResults(path);
+        if (LabFolder.isRun(path) || entries(path).stream().anyMatch(OutDirectory::isTrial)) {
+            deleteEarlierResults();
+        }
+    }
+
+    /** Throws {@link Cli.Exit} if replacing a directory would delete one of these files. */
+    public static void requireOutside(Path directory, List<Path> files) throws IOException {
+        for (Path file : files) {
+            if (Files.isDirectory(directory) && file.toRealPath().startsWith(directory.toRealPath())) {
+                throw new Cli.Exit(
+                        Cli.REFUSED,
+                        "--replace would delete " + file + ", which this run needs. Copy it to another directory.");
+            }
         }
     }
 
     @SuppressWarnings("try") // The lock is only held.
-    private void deleteRun() throws IOException, InterruptedException {
+    private void deleteEarlierResults() throws IOException, InterruptedException {
         try (RunLock lock = RunLock.take(path, "The directory " + path, "a crash-test that replaces a run")) {
-            delete(filesOfRun(path));
+            delete(findEarlierResults(path));
         }
     }
 
-    private void deleteExploration() throws IOException, InterruptedException {
-        List<Path> entries = entries(path);
-        boolean hasTrials = entries.stream().anyMatch(OutDirectory::isTrial);
+    /** Throws {@link Cli.Exit} if the directory has any other file, as that of a lab does. */
+    private List<Path> findEarlierResults(Path directory) throws IOException, InterruptedException {
+        List<Path> entries = entries(directory).stream()
+                .filter(entry -> !matches(MARKER, entry))
+                .toList();
+        boolean isRun = LabFolder.isRun(directory);
+        boolean isExploration = entries.stream().anyMatch(OutDirectory::isTrial);
         for (Path entry : entries) {
             if (isTrial(entry)) {
-                filesOfRun(entry);
+                findEarlierResults(entry);
                 if (RunLock.isHeld(entry)) {
                     throw refusal("is in use by another exploration");
                 }
-            } else if (!hasTrials || !entry.endsWith(FailureFiles.FAILURE_FILE)) {
+            } else if (!(isRun && matches(RUN_FILE, entry)) && !(isExploration && matches(EXPLORATION_FILE, entry))) {
                 throw refuseForeign(entry);
             }
         }
-        delete(entries);
+        return entries;
     }
 
     private static boolean isTrial(Path entry) {
         return matches(TRIAL, entry) && !Files.isSymbolicLink(entry) && LabFolder.isRun(entry);
-    }
-
-    /** Throws {@link Cli.Exit} if the directory has any other file, as that of a lab does. */
-    private List<Path> filesOfRun(Path run) throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (Path entry : entries(run)) {
-            if (matches(RUN_FILE, entry)) {
-                files.add(entry);
-            } else if (!matches(MARKER, entry)) {
-                throw refuseForeign(entry);
-            }
-        }
-        return files;
     }
 
     private List<Path> entries(Path directory) throws IOException {

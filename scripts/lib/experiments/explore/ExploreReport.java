@@ -92,15 +92,18 @@ final class ExploreReport {
                 result.took().toMillis());
 
         JUnitReport.TestCase testCase = new JUnitReport.TestCase(JUNIT_CLASS, "schedule " + number);
+        String explanation =
+                result.text() + "\n\nReport: " + directory.toAbsolutePath().resolve("report.html");
+        junit.setDuration(testCase, result.took());
         if (result.hasPassed()) {
             passed++;
             junit.addResult(testCase, null);
         } else if (result.hasFailed()) {
             failure = new Failure(number, result, directory);
-            junit.addResult(testCase, result.text());
+            junit.addResult(testCase, explanation);
         } else {
             incomplete++;
-            junit.addError(testCase, result.text());
+            junit.addError(testCase, explanation);
             common.print("  " + Invocation.adapt(Cli.printable(result.text())));
         }
     }
@@ -208,7 +211,9 @@ final class ExploreReport {
             print("explore.reproduced", reproduced, replays);
         }
         if (smallest != null) {
-            print("explore.saved", smallest.faults().size(), replayCommand);
+            String command = Invocation.adaptCommand(replayCommand);
+            common.print(Cli.printable(
+                    messages.text("explore.saved", smallest.faults().size(), command)));
         }
         if (kafkaVersion != null && !kafkaVersion.equals(BrokerJars.OWN)) {
             print("explore.old-version", kafkaVersion);

@@ -84,6 +84,24 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void aStrayWordDoesNotHideTheOptionsAfterIt() throws IOException {
+        String file = file("--output out dead --guarantee exactly-once".getBytes(UTF_8));
+
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> expand(file, "--", "app"));
+
+        assertTrue(refusal.getMessage().startsWith("'dead' in "), refusal.getMessage());
+    }
+
+    @Test
+    void oneOfSeveralInputsKeepsItsOwnOptions() throws IOException {
+        String file = file("--input a --input b".getBytes(UTF_8));
+
+        assertEquals(
+                "--input b --input-value x --input a --input b",
+                String.join(" ", expand("--input", "b", "--input-value", "x", file)));
+    }
+
+    @Test
     void aFurtherOutputOrInputIsAdded() throws IOException {
         String stored = "--input in --input-value x --output out";
         String typed = "--output dead --input more --input-value y";

@@ -9,21 +9,33 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 
 class EnvironmentPlaceholdersTest {
+    private final EnvironmentPlaceholders placeholders = new EnvironmentPlaceholders();
+
+    @Test
+    void aRepeatedCommandGetsItsPlaceholdersBack() {
+        placeholders.expand(
+                List.of("--dependency=db=h:{env.PORT}", "--keys", "{env.N}", "--instances", "2"),
+                Map.of("PORT", "5433", "N", "2"));
+
+        assertEquals("db=h:{env.PORT}", placeholders.restore("db=h:5433"));
+        assertEquals("2", placeholders.restore("2"));
+    }
+
     @Test
     void insertsEachValueOnceAndAsItIs() {
         Map<String, String> environment = Map.of("PORT", "5433", "ODD", "$1 \\ {env.PORT}", "EMPTY", "");
 
         assertEquals(
                 List.of("db=localhost:5433", "$1 \\ {env.PORT}", "", "${env.HOME} {db}"),
-                EnvironmentPlaceholders.expand(
+                placeholders.expand(
                         List.of("db=localhost:{env.PORT}", "{env.ODD}", "{env.EMPTY}", "${env.HOME} {db}"),
                         environment));
     }
 
     @Test
     void namesEveryMissingVariable() {
-        Cli.Exit error = assertThrows(
-                Cli.Exit.class, () -> EnvironmentPlaceholders.expand(List.of("{env.HOST}:{env.PORT}"), Map.of()));
+        Cli.Exit error =
+                assertThrows(Cli.Exit.class, () -> placeholders.expand(List.of("{env.HOST}:{env.PORT}"), Map.of()));
 
         assertEquals(Cli.USAGE, error.code);
         assertEquals(

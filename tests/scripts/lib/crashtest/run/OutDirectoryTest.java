@@ -85,6 +85,23 @@ class OutDirectoryTest {
     }
 
     @Test
+    void keepsTheScenarioThatTheNewRunNeeds() throws Exception {
+        Path scenario = Files.createFile(run("out").resolve("failure.txt"));
+
+        assertThrows(Cli.Exit.class, () -> OutDirectory.requireOutside(scenario.getParent(), List.of(scenario)));
+    }
+
+    @Test
+    void deletesAnExplorationThatHasReplacedARun() throws Exception {
+        Path directory = run("out");
+        run("out/schedule-1");
+
+        new OutDirectory(directory, true, Set.of()).prepare();
+
+        assertEquals(List.of(), names(directory));
+    }
+
+    @Test
     void deletesAnExploration() throws Exception {
         Path trial = run("out/schedule-2");
         Path exploration = trial.getParent();

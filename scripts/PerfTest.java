@@ -2725,8 +2725,8 @@ public class PerfTest implements Callable<Integer> {
 
     /**
      * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
-     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path, {@code jbang cluster@kraft-lab up} with
-     * JBang's catalog, or {@code java -jar kraft-lab.jar cluster up} with the release JAR.
+     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path. With JBang's catalog, they type
+     * {@code jbang cluster@kraft-lab up}, and with the release JAR {@code java -jar kraft-lab.jar cluster up}.
      */
     public static final class Invocation {
         /** If the user started the release JAR, this system property holds the path that they typed. */

@@ -272,7 +272,7 @@ public class DocumentsTest {
         if (command.get(0).equals(TestDownloads.WIREMOCK)) {
             return;
         }
-        if (command.equals(List.of("help"))) {
+        if (command.equals(List.of("help")) || command.equals(List.of("--help"))) {
             return;
         }
         if (command.get(0).equals("help")) {

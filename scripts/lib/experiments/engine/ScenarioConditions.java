@@ -15,8 +15,8 @@ import scripts.lib.faults.node.Faults;
 
 /** Runs a scenario's "await" actions, and reports how long each condition took. */
 final class ScenarioConditions {
-    /** The state of the replicas when a condition became true, and how long that took. */
-    private record Met(WatchIsr.ReplicaCounts total, LabJournal.Since since) {}
+    /** The state of the cluster when a condition became true, and how long that took. */
+    private record Met(WatchIsr.Snapshot snapshot, LabJournal.Since since) {}
 
     private final Rig rig;
     private final ClusterWatch watch;
@@ -61,7 +61,7 @@ final class ScenarioConditions {
     private Met awaitSnapshot(String name, LabJournal.Since since, Predicate<WatchIsr.Snapshot> condition)
             throws Exception {
         SnapshotHistory.Onset onset = watch.awaitOnset(name, since.nanoTime(), condition);
-        return new Met(onset.snapshot().total(), since.until(onset.age()));
+        return new Met(onset.snapshot(), since.until(onset.age()));
     }
 
     private void awaitNoQuorum(LabJournal.Since since) throws Exception {
@@ -91,7 +91,7 @@ final class ScenarioConditions {
                 "out-of-isr",
                 since,
                 now -> now.alive() && faults.missing().stream().allMatch(id -> isOut(id, now)));
-        var total = met.total;
+        var total = met.snapshot.total();
         journal.waited(
                 met.since,
                 "seen.out-of-isr",
@@ -109,13 +109,17 @@ final class ScenarioConditions {
     private void awaitUnderReplicated(LabJournal.Since since) throws Exception {
         Met met = awaitSnapshot(
                 "under-replicated", since, now -> now.alive() && now.total().underReplicated() > 0);
-        journal.waited(met.since, "seen.under-replicated", met.total.underReplicated(), met.total.partitions());
+        journal.waited(
+                met.since,
+                "seen.under-replicated",
+                met.snapshot.total().underReplicated(),
+                met.snapshot.total().partitions());
     }
 
     private void awaitInSync(LabJournal.Since since) throws Exception {
         watch.skipRunningPoll("in-sync");
         Met met = awaitSnapshot("in-sync", since, watch::isInSync);
-        var total = met.total;
+        var total = met.snapshot.total();
         journal.waited(met.since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
     }
 

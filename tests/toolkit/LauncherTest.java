@@ -447,7 +447,7 @@ class LauncherTest extends LauncherFixture {
         meant.put("tests", "test"); // a folder that JBang cannot run
         meant.put("kill", "kill-node"); // a part
         meant.put("watch", "watch-isr or watch-leaders");
-        meant.put("nod", "kill-node, start-node or nodes");
+        meant.put("nod", "kill-node, nodes or start-node");
         meant.put("controler", "find-controller"); // a part, mistyped
         Files.createDirectories(elsewhere.resolve("tests"));
         for (var word : meant.entrySet()) {

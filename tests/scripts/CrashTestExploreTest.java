@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,13 +37,15 @@ class CrashTestExploreTest {
 
     @Test
     void findsAnEarlyCommitAndShrinksTheScheduleToOneFault() throws Exception {
-        CrashTestOutcome run = explore("--seed 101", "commits-first");
+        Path junit = directory.resolve("results.xml");
+        CrashTestOutcome run = explore("--seed 101 --junit " + junit, "commits-first");
 
         assertEquals(Cli.ANOMALY, run.code(), run.text());
         assertTrue(run.text().contains("Smaller schedule"), run.text());
         assertTrue(run.text().contains("which has 1 fault: ./jbang crash-test --scenario "), run.text());
         assertTrue(run.text().contains("in 3 of 3 replays"), run.text());
         assertTrue(run.lastLine().endsWith("never reached out."), run.text());
+        assertTrue(Files.readString(junit).contains("First lost records: "), Files.readString(junit));
     }
 
     /**

@@ -85,6 +85,20 @@ class LabFoundTest {
         assertTrue(same.err().startsWith(announced), same.err());
     }
 
+    @Test
+    void anUnknownNodeOfAnExternalClusterIsRejectedBeforeTheRunBegins() throws Exception {
+        Path scenario = Files.writeString(TestCluster.HOME.resolve("unknown-node.txt"), "kill 4\n");
+        Path run = TestCluster.HOME.resolve("unknown-node");
+        String[] external = {"--runtime", "external", "-b", Cli.Common.LAB_NODES, "--out", run.toString()};
+        String[] steps = {"--kill-command", "false", "--start-command", "false", "--scenario", scenario.toString()};
+
+        TestCluster.Run refusal =
+                TestCluster.run(Lab::run, TestCluster.with(external, steps)).exits(Cli.USAGE);
+
+        assertTrue(refusal.err().contains("line 1: The cluster has no node 4."), refusal.err());
+        assertFalse(Files.exists(run), "the lab must not create any directory");
+    }
+
     /** What a lab left that was killed is not judged with the next one: its group, and the topics' records. */
     @Tag("nightly")
     @Test

@@ -52,26 +52,30 @@ public final class ArgumentFiles {
             while (stored.hasNext() && own.get(stored.nextIndex()).matches("(?s)-(?!-$).*")) {
                 options.add(OptionOverrides.Occurrence.read(stored.next(), stored, command, true));
             }
-            boolean hasStrayWord =
-                    stored.hasNext() && !own.get(stored.nextIndex()).equals("--");
-            strayWord = hasStrayWord
-                    ? Optional.of("'" + own.get(stored.nextIndex()) + "' in " + argument.substring(1))
-                    : strayWord;
-            application = stored.hasNext() ? own.subList(stored.nextIndex(), own.size()) : application;
+            if (stored.hasNext()) {
+                strayWord.ifPresent(ArgumentFiles::refuseStrayWord);
+                application = own.subList(stored.nextIndex(), own.size());
+                strayWord = Optional.of(application.get(0))
+                        .filter(word -> !word.equals("--"))
+                        .map(word -> "'" + word + "' in " + argument.substring(1));
+            }
         }
 
-        // Another command would replace that word, together with any options after it.
-        if (strayWord.isPresent() && typed.hasNext()) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    strayWord.get()
-                            + " is neither an option nor a value. Quote a value with spaces, and put '--' before a"
-                            + " command.");
+        if (typed.hasNext()) {
+            strayWord.ifPresent(ArgumentFiles::refuseStrayWord);
         }
 
         List<String> expanded = new ArrayList<>(new OptionOverrides(options).arguments());
         expanded.addAll(typed.hasNext() ? arguments.subList(typed.nextIndex(), arguments.size()) : application);
         return expanded;
+    }
+
+    /** A later command would replace this word, together with any options after it. */
+    private static void refuseStrayWord(String wordAndFile) {
+        throw new Cli.Exit(
+                Cli.USAGE,
+                wordAndFile + " is neither an option nor a value. Quote a value with spaces, and put '--' before a"
+                        + " command.");
     }
 
     /** Quotes an argument for a file, if necessary. */

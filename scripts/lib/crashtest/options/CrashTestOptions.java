@@ -324,7 +324,7 @@ public final class CrashTestOptions {
                         word.matches("--(scenario|guarantee|compare|explore|dependency|max-stall|instances|junit)"))
                 .findFirst()
                 .map(option -> "Warning: " + option + " comes after '--', so it went to the application. If it is meant"
-                        + " for crash-test, put it before '--' and before any @FILE.");
+                        + " for crash-test, put it before '--'. With an installed JBang, write @@FILE for @FILE.");
     }
 
     /** Made-up requests must not reach a server that was already running. */
@@ -362,20 +362,17 @@ public final class CrashTestOptions {
     }
 
     /** Returns the arguments that test the same application with another scenario. */
-    public List<String> argumentsWith(Path scenarioFile, Cli.Common common) {
-        List<String> typed = TypedOptions.withScenario(scenarioFile, common, name -> !NOT_REPEATED.contains(name));
-        return Stream.of(typed, List.of("--"), command)
+    public List<String> argumentsWith(Path scenarioFile) {
+        return Stream.of(TypedOptions.withScenario(scenarioFile, repeatedOptions()), List.of("--"), command())
                 .flatMap(List::stream)
-                .map(placeholders::restore)
                 .toList();
     }
 
-    /** Returns the user's own options, for a file that a discovery completes. */
+    /** Returns the user's own options as they were written, without those that apply only to this run. */
     public List<TypedOptions.Typed> repeatedOptions() {
-        return TypedOptions.inOrder(spec.commandLine().getParseResult()).stream()
+        List<TypedOptions.Typed> typed = TypedOptions.inOrder(spec.commandLine().getParseResult());
+        return placeholders.restoreOptions(typed).stream()
                 .filter(option -> !NOT_REPEATED.contains(option.name()))
-                .map(option ->
-                        new TypedOptions.Typed(option.name(), option.value().map(placeholders::restore)))
                 .toList();
     }
 
@@ -389,7 +386,7 @@ public final class CrashTestOptions {
 
     /** Returns the application's command as the user wrote it. */
     public List<String> command() {
-        return command.stream().map(placeholders::restore).toList();
+        return placeholders.restoreCommand(command);
     }
 
     RecordId idLocation() {

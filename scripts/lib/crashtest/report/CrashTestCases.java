@@ -52,18 +52,16 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
 
     /** Returns the reason for an incomplete result, with the signs of what went wrong. */
     String describeDoubt(String reason) {
-        Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
         return paragraphs(Stream.of(
-                Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log, notes(), Stream.of(links())));
+                Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log(), notes(), Stream.of(links())));
     }
 
     private String describeFailure(CrashResult.Row row, Period period, String lastLine) {
-        Stream<String> log = result.remarks().log().stream().map(lines -> String.join("\n", lines));
         return paragraphs(Stream.of(
                 Stream.of(describeCounts(row) + lastLine),
                 findings(finding -> finding.rows().isEmpty() || finding.rows().contains(row.title())),
                 examples(period),
-                log,
+                log(),
                 notes(),
                 Stream.of(links())));
     }
@@ -99,6 +97,10 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
                 .mapToObj(judgement.history.inputs::id)
                 .collect(Collectors.joining(", "));
         return Stream.of("Lost IDs: " + ids + (lost.length > MAX_IDS ? ", ... (missing.txt has all)" : ""));
+    }
+
+    private Stream<String> log() {
+        return result.remarks().log().stream().map(lines -> String.join("\n", lines));
     }
 
     private Stream<String> notes() {

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.report;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,6 +79,16 @@ public final class ResultJson {
         row.counts().forEach((kind, count) -> json.with(COUNT_FIELDS.get(kind), count));
         row.times().flatMap(CrashResult.Times::recoveryMs).ifPresent(ms -> json.with("recoveryMs", ms));
         return row.note().isEmpty() ? json : json.with("note", row.note());
+    }
+
+    /** Returns the causes and the first lost IDs of a stored verdict, as paragraphs. */
+    public static List<String> evidence(Event verdict) {
+        List<String> paragraphs = new ArrayList<>(texts(verdict, "causes"));
+        List<String> lost = texts(verdict, EXAMPLE_FIELDS.get(Differences.Kind.LOST));
+        if (!lost.isEmpty()) {
+            paragraphs.add("First lost records: " + String.join(", ", lost));
+        }
+        return paragraphs;
     }
 
     /** Throws IllegalArgumentException if the event is damaged. The details are left out. */

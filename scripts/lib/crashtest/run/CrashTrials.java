@@ -18,6 +18,7 @@ import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.options.CrashTestOptions;
+import scripts.lib.crashtest.report.ResultJson;
 import scripts.lib.experiments.explore.ScheduleGenerator;
 import scripts.lib.experiments.explore.TrialResult;
 import scripts.lib.experiments.explore.Trials;
@@ -90,7 +91,7 @@ public final class CrashTrials extends Trials {
 
     @Override
     protected List<String> arguments(Path scenarioFile) {
-        return options.argumentsWith(scenarioFile, common);
+        return options.argumentsWith(scenarioFile);
     }
 
     /** crash-test needs an empty directory, and saves its own copy of the scenario there. */
@@ -134,6 +135,7 @@ public final class CrashTrials extends Trials {
                 isSkipped ? TrialResult.SKIPPED : verdict.text("verdict"),
                 exitCode,
                 verdict.text("text"),
+                ResultJson.evidence(verdict),
                 verdict.whole("input", 0),
                 verdict.whole("lost", 0),
                 reasons,

@@ -35,7 +35,7 @@ record FailureFiles(
                 .filter(period -> tryWrite(
                         FAILURE_FILE, scenario.repeating(period.faults().get(0).line(), preciseStep(period))))
                 .map(period -> Invocation.command(
-                        "crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE), common))));
+                        "crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE)))));
     }
 
     private Optional<String> preciseStep(Period period) {

@@ -19,8 +19,11 @@ import scripts.lib.experiments.engine.LabFolder;
  * @param ownFiles the files that other options of this command write, which may be in the directory too
  */
 public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
-    /** The marker and the lock stay, so that an interrupted deletion leaves a directory that can be replaced. */
-    private static final Pattern MARKER = Pattern.compile("\\.kraft-lab(-lock)?");
+    /** A run's marker stays, so that an interrupted deletion leaves a directory that can be replaced. */
+    private static final Pattern MARKER = Pattern.compile("\\.kraft-lab");
+
+    /** The lock stays too, and so do the directories that an exploration had no permission to delete. */
+    private static final Pattern KEPT = Pattern.compile("\\.kraft-lab-lock|undeletable-\\d+");
 
     private static final Pattern RUN_FILE = Pattern.compile("(events\\.jsonl|history\\.jsonl|verdict\\.json"
             + "|report\\.html|SHA256SUMS|(scenario|schedule|failure|missing|sink-\\d+)\\.txt"
@@ -71,10 +74,10 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
 
     /** Throws {@link Cli.Exit} if the directory has any other file, as that of a lab does. */
     private List<Path> findEarlierResults(Path directory) throws IOException, InterruptedException {
-        List<Path> entries = entries(directory).stream()
-                .filter(entry -> !matches(MARKER, entry))
-                .toList();
         boolean isRun = LabFolder.isRun(directory);
+        List<Path> entries = entries(directory).stream()
+                .filter(entry -> !matches(KEPT, entry) && !(isRun && matches(MARKER, entry)))
+                .toList();
         boolean isExploration = entries.stream().anyMatch(OutDirectory::isTrial);
         for (Path entry : entries) {
             if (isTrial(entry)) {

@@ -3,6 +3,8 @@ package scripts.lib.experiments.explore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -92,8 +94,11 @@ final class ExploreReport {
                 result.took().toMillis());
 
         JUnitReport.TestCase testCase = new JUnitReport.TestCase(JUNIT_CLASS, "schedule " + number);
-        String explanation =
-                result.text() + "\n\nReport: " + directory.toAbsolutePath().resolve("report.html");
+        List<String> paragraphs = new ArrayList<>(List.of(result.text()));
+        paragraphs.addAll(result.evidence());
+        paragraphs.replaceAll(Invocation::adapt);
+        paragraphs.add("Report: " + directory.toAbsolutePath().resolve("report.html"));
+        String explanation = String.join("\n\n", paragraphs);
         junit.setDuration(testCase, result.took());
         if (result.hasPassed()) {
             passed++;

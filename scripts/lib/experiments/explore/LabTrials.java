@@ -57,7 +57,12 @@ public final class LabTrials extends Trials {
 
     @Override
     protected List<String> arguments(Path scenarioFile) {
-        return TypedOptions.withScenario(scenarioFile, common, FORWARDED_OPTIONS::contains);
+        List<TypedOptions.Typed> forwarded = TypedOptions.inOrder(
+                        common.spec.commandLine().getParseResult())
+                .stream()
+                .filter(option -> FORWARDED_OPTIONS.contains(option.name()))
+                .toList();
+        return TypedOptions.withScenario(scenarioFile, forwarded);
     }
 
     @Override

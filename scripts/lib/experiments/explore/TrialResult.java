@@ -13,6 +13,7 @@ import scripts.lib.core.events.Event;
  *
  * @param verdict "pass", "fail", "incomplete" or {@link #SKIPPED}
  * @param text the run's last line
+ * @param evidence the paragraphs that explain a failure beyond that line
  * @param acknowledged the number of records that had to survive
  * @param reasons the checks that failed and the causes of the lost records, as verdict.json names them
  * @param skippedLines the line numbers of the scenario's faults that didn't apply to the application
@@ -22,6 +23,7 @@ public record TrialResult(
         String verdict,
         int exitCode,
         String text,
+        List<String> evidence,
         long acknowledged,
         long lost,
         Set<String> reasons,
@@ -48,6 +50,7 @@ public record TrialResult(
                 json.text("verdict"),
                 exitCode,
                 String.valueOf(json.value("text")),
+                List.of(),
                 json.whole("acknowledged", 0),
                 json.whole("totalLost", 0),
                 Stream.concat(failedChecks, causes).collect(Collectors.toSet()),

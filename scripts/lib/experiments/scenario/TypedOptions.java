@@ -7,23 +7,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
-import scripts.lib.core.cli.Cli;
 
 /** Repeats the user's options in a command that runs another scenario. */
 public final class TypedOptions {
     private TypedOptions() {}
 
-    /** @param isRepeated receives the longest name of each option that the user typed */
-    public static List<String> withScenario(Path file, Cli.Common common, Predicate<String> isRepeated) {
+    public static List<String> withScenario(Path file, List<Typed> options) {
         List<String> arguments = new ArrayList<>(List.of("--scenario", file.toString()));
-        for (Typed typed : inOrder(common.spec.commandLine().getParseResult())) {
-            if (isRepeated.test(typed.name)) {
-                arguments.add(typed.name);
-                typed.value.ifPresent(arguments::add);
-            }
+        for (Typed option : options) {
+            arguments.add(option.name);
+            option.value.ifPresent(arguments::add);
         }
         return arguments;
     }

@@ -93,6 +93,16 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void aCommandInASecondFileDoesNotHideAStrayWord() throws IOException {
+        String first = file("--output out dead --guarantee exactly-once".getBytes(UTF_8));
+        Path second = Files.writeString(Path.of(first.substring(1)).resolveSibling("second.args"), "-- app");
+
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> expand(first, "@" + second));
+
+        assertTrue(refusal.getMessage().startsWith("'dead' in "), refusal.getMessage());
+    }
+
+    @Test
     void oneOfSeveralInputsKeepsItsOwnOptions() throws IOException {
         String file = file("--input a --input b".getBytes(UTF_8));
 

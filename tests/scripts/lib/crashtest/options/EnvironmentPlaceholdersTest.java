@@ -5,20 +5,41 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.scenario.TypedOptions.Typed;
 
 class EnvironmentPlaceholdersTest {
     private final EnvironmentPlaceholders placeholders = new EnvironmentPlaceholders();
 
+    private static Typed option(String name, String value) {
+        return new Typed(name, Optional.of(value));
+    }
+
     @Test
     void aRepeatedCommandGetsItsPlaceholdersBack() {
         placeholders.expand(
-                List.of("--dependency=db=h:{env.PORT}", "--keys", "{env.N}", "--instances", "2"),
+                List.of(
+                        "--dependency=db=h:{env.PORT}",
+                        "--keys",
+                        "{env.N}",
+                        "--instances",
+                        "2",
+                        "--",
+                        "app",
+                        "2",
+                        "{env.N}"),
                 Map.of("PORT", "5433", "N", "2"));
 
-        assertEquals("db=h:{env.PORT}", placeholders.restore("db=h:5433"));
-        assertEquals("2", placeholders.restore("2"));
+        assertEquals(
+                List.of(
+                        option("--dependency", "db=h:{env.PORT}"),
+                        option("--keys", "{env.N}"),
+                        option("--instances", "2")),
+                placeholders.restoreOptions(List.of(
+                        option("--dependency", "db=h:5433"), option("--keys", "2"), option("--instances", "2"))));
+        assertEquals(List.of("app", "2", "{env.N}"), placeholders.restoreCommand(List.of("app", "2", "2")));
     }
 
     @Test

@@ -85,6 +85,23 @@ class OutDirectoryTest {
     }
 
     @Test
+    void keepsAnotherProgramsFileWithTheNameOfTheMarker() throws Exception {
+        Files.writeString(temp.resolve(".kraft-lab"), "my settings");
+
+        assertTrue(refusal(temp, true).contains("contains .kraft-lab"));
+    }
+
+    @Test
+    void leavesWhatAnExplorationCouldNotDelete() throws Exception {
+        Path exploration = run("out/schedule-1").getParent();
+        run("out/undeletable-42/run");
+
+        new OutDirectory(exploration, true, Set.of()).prepare();
+
+        assertEquals(List.of("undeletable-42"), names(exploration));
+    }
+
+    @Test
     void keepsTheScenarioThatTheNewRunNeeds() throws Exception {
         Path scenario = Files.createFile(run("out").resolve("failure.txt"));
 

@@ -37,7 +37,7 @@ class ExploreReportTest {
         var report =
                 new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
         var failure = new TrialResult(
-                "fail", Cli.ANOMALY, "FAIL: x", 10, 1, Set.of(failedCheck), Set.of(), true, Duration.ZERO);
+                "fail", Cli.ANOMALY, "FAIL: x", List.of(), 10, 1, Set.of(failedCheck), Set.of(), true, Duration.ZERO);
 
         report.addSchedule(
                 ScheduleGenerator.forCluster(1, Timeouts.FAST, false).next(), failure, Path.of("run"), Duration.ZERO);

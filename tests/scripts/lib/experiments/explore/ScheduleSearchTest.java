@@ -46,6 +46,7 @@ class ScheduleSearchTest {
                 lost > 0 ? "fail" : "pass",
                 lost > 0 ? Cli.ANOMALY : Cli.OK,
                 "",
+                List.of(),
                 1000,
                 lost,
                 Set.of(cause),

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -57,6 +59,17 @@ class ComparisonTest {
     void timestampsAndGeneratedIdsAreNotWords() throws IOException {
         assertEquals(List.of(), compare(WORDS, "{'at':'12:00','id':'p5c606b'}", "{'at':'12:01','id':'pc90dfa'}"));
         assertEquals(List.of(), compare(EXACT, "{'ts':'12:00'}", "{'ts':'12:01'}"));
+    }
+
+    @Test
+    void aRunIdWithoutDigitsIsNotAWord() {
+        Instant now = Instant.parse("2026-12-30T23:35:00Z");
+
+        assertEquals(
+                List.of("myarrdic", "matrix-myarrdic"),
+                Stream.of("myarrdic", "matrix-myarrdic", "isolated", "up")
+                        .filter(word -> Precision.containsTime(word, now))
+                        .toList());
     }
 
     @Test

@@ -1,5 +1,7 @@
 package compatibility;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -20,13 +22,17 @@ enum Precision {
 
     private static final Pattern NUMBER = Pattern.compile("\\d+([.,:]\\d+)*");
 
+    private static final Pattern TIME_IN_BASE_36 = Pattern.compile("[a-z]{8}$");
+
     /** Longer text is a sentence, which may be reworded. */
     private static final int MAX_WORDS_OF_A_VALUE = 3;
 
     /** Returns the part of a string that is compared, if there is one. */
     Optional<String> comparablePart(String text) {
         if (this == WORDS) {
-            return Optional.of(text).filter(ENUMERATED.asMatchPredicate());
+            return Optional.of(text)
+                    .filter(ENUMERATED.asMatchPredicate())
+                    .filter(word -> !containsTime(word, Instant.now()));
         }
         if (text.split(" ").length <= MAX_WORDS_OF_A_VALUE) {
             return Optional.of(text);
@@ -34,6 +40,15 @@ enum Precision {
 
         String numbers = numbersIn(text).sorted().collect(Collectors.joining(" "));
         return numbers.isEmpty() ? Optional.empty() : Optional.of(numbers);
+    }
+
+    /** The IDs of runs and some names of topics end with the time in base 36, which sometimes has no digit. */
+    static boolean containsTime(String word, Instant now) {
+        return TIME_IN_BASE_36
+                .matcher(word)
+                .results()
+                .map(match -> Instant.ofEpochMilli(Long.parseLong(match.group(), Character.MAX_RADIX)))
+                .anyMatch(time -> Duration.between(time, now).abs().toDays() == 0);
     }
 
     /** Returns the suffix that identifies an element of a list in a subject. */

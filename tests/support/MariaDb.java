@@ -14,6 +14,7 @@ import java.sql.Driver;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.ServiceLoader;
@@ -30,7 +31,7 @@ public final class MariaDb implements AutoCloseable {
     private final int port;
     private final Process process;
 
-    public MariaDb() throws Exception {
+    public MariaDb(String... options) throws Exception {
         assumeTrue(Files.isExecutable(PROGRAM), "Debian's package mariadb-server isn't installed");
         drivers = MavenJars.load(DRIVERS);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -44,16 +45,18 @@ public final class MariaDb implements AutoCloseable {
         Files.createDirectory(directory.resolve("data/shop"));
 
         Path log = directory.resolve("server.log");
-        process = new ProcessBuilder(
-                        PROGRAM.toString(),
-                        "--no-defaults",
-                        data,
-                        user,
-                        "--bind-address=127.0.0.1",
-                        "--port=" + port,
-                        "--socket=" + directory + "/socket",
-                        "--general-log",
-                        "--log-output=TABLE")
+        List<String> command = new ArrayList<>(List.of(
+                PROGRAM.toString(),
+                "--no-defaults",
+                data,
+                user,
+                "--bind-address=127.0.0.1",
+                "--port=" + port,
+                "--socket=" + directory + "/socket",
+                "--general-log",
+                "--log-output=TABLE"));
+        command.addAll(List.of(options));
+        process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

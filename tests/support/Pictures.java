@@ -1,7 +1,7 @@
 package support;
 
 import java.io.IOException;
-import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class Pictures {
         try {
             page.toURL().openStream().close();
             return true;
-        } catch (ConnectException serverStopped) {
+        } catch (SocketException refusedOrReset) {
             return false;
         }
     }

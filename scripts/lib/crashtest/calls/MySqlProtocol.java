@@ -43,6 +43,7 @@ final class MySqlProtocol extends Protocol {
     private final Map<Long, List<Request>> preparedStatements = new HashMap<>();
     private Optional<List<Request>> statementWithoutId = Optional.empty();
     private long sharedFlags;
+    private boolean isMariaDb;
     private boolean hasLoggedIn;
     private boolean awaitsResponse;
     private boolean isSendingFile;
@@ -119,15 +120,16 @@ final class MySqlProtocol extends Protocol {
         mayHaveUncommittedWork = !Call.endsTransaction(request.label());
     }
 
+    /** MariaDB's driver executes a statement without waiting for its preparation, in a separate write. */
     @Override
     boolean isBetweenRequests() {
-        return !awaitsResponse && !isSendingFile;
+        return (isMariaDb || !awaitsResponse) && !isSendingFile;
     }
 
     @Override
     Optional<Refusal> planRefusal(String bytes) {
         String queryPrefix = QUERY + ((sharedFlags & ATTRIBUTES_FLAG) == 0 ? "" : "\0\1");
-        return MySqlRefusal.of(bytes, queryPrefix, body -> switch (body.charAt(0)) {
+        return MySqlRefusal.of(bytes, queryPrefix, isMariaDb, body -> switch (body.charAt(0)) {
             case QUERY -> readQuery(body.substring(1));
             case EXECUTE, EXECUTE_BATCH ->
                 preparedStatements.getOrDefault(StreamBuffer.littleEndian(body, 1, Integer.BYTES), UNKNOWN);
@@ -139,6 +141,7 @@ final class MySqlProtocol extends Protocol {
     boolean readResponse() {
         if (!hasLoggedIn) {
             String greeting = fromServer.peek(StreamBuffer.MAX_WAITING_BYTES);
+            isMariaDb |= greeting.contains("MariaDB");
             int position = greeting.indexOf('\0', HEADER_BYTES) + UPPER_FLAGS_DISTANCE;
             sharedFlags = StreamBuffer.littleEndian(greeting, position, 2) << Short.SIZE;
         }

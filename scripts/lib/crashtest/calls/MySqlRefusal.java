@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Imitates a deadlock in MySQL or MariaDB, which rolls back the whole transaction. The server gets a ROLLBACK, whose
- * response is hidden, and raises the error itself in place of the statement.
+ * Imitates a deadlock in MySQL or MariaDB, which rolls back the whole transaction. The server gets a ROLLBACK, and
+ * raises the error itself in place of the statement. MariaDB does both in one statement, so earlier responses may still
+ * be on their way. MySQL needs two statements, and the response to the first one is hidden.
  */
 final class MySqlRefusal implements Refusal {
     private static final int HEADER_BYTES = 4;
@@ -14,11 +15,14 @@ final class MySqlRefusal implements Refusal {
     private static final String RAISE = "SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213,"
             + " MESSAGE_TEXT = 'Deadlock found when trying to get lock; try restarting transaction'";
 
+    private static final String ROLL_BACK_AND_RAISE = "BEGIN NOT ATOMIC ROLLBACK; " + RAISE + "; END";
+
     private final String substitute;
     private final StreamBuffer responses = new StreamBuffer();
     private boolean isOver;
 
-    private MySqlRefusal(String substitute) {
+    private MySqlRefusal(String substitute, boolean hidesResponse) {
+        isOver = !hidesResponse;
         this.substitute = substitute;
     }
 
@@ -28,7 +32,8 @@ final class MySqlRefusal implements Refusal {
      * @param queryPrefix precedes the text of a query on this connection
      * @param requestsOf returns the statements that the body of a packet executes
      */
-    static Optional<Refusal> of(String bytes, String queryPrefix, Function<String, List<Request>> requestsOf) {
+    static Optional<Refusal> of(
+            String bytes, String queryPrefix, boolean isMariaDb, Function<String, List<Request>> requestsOf) {
         for (int start = 0; start + HEADER_BYTES < bytes.length(); ) {
             int end = start + HEADER_BYTES + (int) StreamBuffer.littleEndian(bytes, start, 3);
             if (end > bytes.length() || end == start + HEADER_BYTES) {
@@ -37,10 +42,10 @@ final class MySqlRefusal implements Refusal {
 
             List<Request> statements = requestsOf.apply(bytes.substring(start + HEADER_BYTES, end));
             if (statements.stream().anyMatch(Request::canMeetDeadlock)) {
-                return Optional.of(new MySqlRefusal(packet(queryPrefix + "ROLLBACK")
-                        + bytes.substring(0, start)
-                        + packet(queryPrefix + RAISE)
-                        + bytes.substring(end)));
+                String rollback = isMariaDb ? "" : packet(queryPrefix + "ROLLBACK");
+                String raise = packet(queryPrefix + (isMariaDb ? ROLL_BACK_AND_RAISE : RAISE));
+                String substitute = rollback + bytes.substring(0, start) + raise + bytes.substring(end);
+                return Optional.of(new MySqlRefusal(substitute, !isMariaDb));
             }
             if (!statements.isEmpty()) {
                 break;

@@ -12,6 +12,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -141,6 +142,8 @@ class LinkForwarderTest {
                 return shouldListen;
             } catch (ConnectException refused) {
                 return !shouldListen;
+            } catch (SocketException resetWhileClosing) {
+                return false;
             }
         });
     }

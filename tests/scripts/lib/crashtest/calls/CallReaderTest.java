@@ -167,6 +167,32 @@ class CallReaderTest {
     }
 
     @Test
+    void anExecutionGetsAnErrorWhileMariaDbIsStillPreparingIt() {
+        logInToMySql("\0\0\0\0");
+        String execution = mysql(0, "\27\377\377\377\377");
+        reader.onRequest(mysql(0, "\26INSERT INTO orders VALUES (?)"));
+        reader.onRequest(execution);
+
+        Refusal refusal = reader.refuse(execution).orElseThrow();
+
+        assertTrue(refusal.start().toServer().contains("ROLLBACK; SIGNAL"));
+        assertTrue(refusal.isOver(), "the response to the preparation must reach the client");
+    }
+
+    @Test
+    void mySqlGetsASeparateRollbackWhoseResponseIsHidden() {
+        reader.onResponse(mysql(0, "\n8.4.0\0"));
+        exchange(mysql(1, "\0\0\0\0user\0secret"));
+        String commit = mysql(0, "\3COMMIT");
+        reader.onRequest(commit);
+
+        Refusal refusal = reader.refuse(commit).orElseThrow();
+
+        assertTrue(refusal.start().toServer().startsWith(mysql(0, "\3ROLLBACK")));
+        assertEquals("error", refusal.onResponse(mysql(1, "\0") + "error").toClient());
+    }
+
+    @Test
     void anUploadedFileIsNotReadAsCommands() {
         logInToMySql("\0\0\0\0");
         reader.onRequest(mysql(0, "\3LOAD DATA LOCAL INFILE 'f' INTO TABLE t"));

@@ -134,15 +134,28 @@ class ServerErrorsTest {
                 .strip();
     }
 
-    /** A deadlock rolls back the whole transaction, so the retry needs no ROLLBACK of its own. */
     @Test
     void mariaDbRollsBackTheWholeTransaction() throws Exception {
-        try (MariaDb server = new MariaDb();
-                FailingProxy proxy = new FailingProxy(server.address())) {
+        try (MariaDb server = new MariaDb()) {
+            assertRollsBack(server, MariaDbCallsTest.drivers());
+        }
+    }
+
+    /** The proxy chooses its statements by the version that the server announces. */
+    @Test
+    void soDoesAServerThatAnnouncesItselfAsMySql() throws Exception {
+        try (MariaDb server = new MariaDb("--version=5.7.19")) {
+            assertRollsBack(server, List.of("mysql:useServerPrepStmts=false", "mysql:useServerPrepStmts=true"));
+        }
+    }
+
+    /** A deadlock rolls back the whole transaction, so the retry needs no ROLLBACK of its own. */
+    private static void assertRollsBack(MariaDb server, List<String> drivers) throws Exception {
+        try (FailingProxy proxy = new FailingProxy(server.address())) {
             server.execute("CREATE TABLE orders (id int)");
             server.execute("CREATE TABLE items (id int)");
             int stored = 0;
-            for (String driver : MariaDbCallsTest.drivers()) {
+            for (String driver : drivers) {
                 try (Connection connection = server.connect(driver.split(":")[0], proxy.port(), driver.split(":")[1])) {
                     connection.setAutoCommit(false);
                     for (String label : List.of("INSERT INTO orders", "INSERT INTO items", "COMMIT")) {

@@ -58,7 +58,7 @@ import scripts.lib.experiments.explore.ExploreOptions;
                     + " worst moments, injects Kafka faults, and compares the output with the input. Without --input,"
                     + " it only watches the application, and prints the options that fit it.",
             "",
-            "@FILE, as the last option, reads further ones from a file, in which # starts a comment. The command line"
+            "@FILE reads further options from a file, in which # starts a comment. The command line"
                     + " overrides that file, and {env.NAME} stands for an environment variable. The exit code is 0"
                     + " for PASS, 13 for FAIL and 14 for INCOMPLETE."
         })

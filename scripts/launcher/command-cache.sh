@@ -23,6 +23,16 @@ is_cacheable() {
   done
 }
 
+# Sets kl_jbang_arguments, which an installed JBang gets if it takes over. It passes @@FILE on as @FILE.
+escape_argument_files() {
+  local argument=''
+  kl_jbang_arguments=()
+  for argument in "$@"; do
+    [[ $kl_alias != crash-test || $argument != @?* ]] || argument=@$argument
+    kl_jbang_arguments+=("$argument")
+  done
+}
+
 locate_cache_entry() {
   is_cacheable "$@" && [[ -r $kl_java_release ]] || return 0
   local checksum='' variable='' jdk=${kl_java%/bin/java}

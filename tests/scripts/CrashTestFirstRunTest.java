@@ -61,7 +61,9 @@ class CrashTestFirstRunTest {
     @Test
     @Tag("nightly")
     void failFastSkipsTheLaterFaults() throws Exception {
-        String options = "--input in --output out --fail-fast " + onOneNode("inject crash at each call\npause app");
+        Path junit = directory.resolve("results.xml");
+        String options = "--input in --output out --fail-fast --junit " + junit + " "
+                + onOneNode("inject crash at each call\npause app");
 
         CrashTestOutcome run = run(options, "commits-first").exits(Cli.ANOMALY);
 
@@ -70,6 +72,8 @@ class CrashTestFirstRunTest {
         assertEquals(
                 run.verdict().whole("input") - 1,
                 run.verdict().object("outputs").orElseThrow().whole("out"));
+        assertTrue(run.text().contains("--fail-fast skipped the faults"), run.text());
+        assertTrue(Files.readString(junit).contains("failures=\"1\" errors=\"0\""), Files.readString(junit));
     }
 
     @Test

@@ -36,6 +36,8 @@ abstract class LauncherFixture {
         """;
     static final String CATALOG = """
         {"aliases": {"tiny": {"script-ref": "scripts/Tiny.java"},
+         "crash-test": {"script-ref": "scripts/Tiny.java"},
+         "lab": {"script-ref": "scripts/Tiny.java", "arguments": ["args", "lab"]},
          "more": {"script-ref": "scripts/Tiny.java", "arguments": ["args", "its own"]},
          "light": {"script-ref": "scripts/Tiny.java",
                    "runtime-options": ["-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"]}}}

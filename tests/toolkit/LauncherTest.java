@@ -431,6 +431,21 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
+    void anInstalledJBangDoesNotExpandTheFilesOfCrashTest() throws Exception {
+        Map<String, String> environment = new HashMap<>(withInstalledJBang("keeps-files"));
+        environment.put("JAVA_HOME", "");
+
+        Ended ended = run(environment, "", link.toString(), "crash-test", "@options", "--", "java", "@own");
+
+        assertEquals("start script: crash-test@" + repo + " @@options -- java @@own", ended.out());
+    }
+
+    @Test
+    void theVersionIsThatOfTheCommands() throws Exception {
+        assertEquals("args\0lab\0--version", run("-V").out());
+    }
+
+    @Test
     void helpOfACommandIsItsHelp() throws Exception {
         assertEquals("--help", run("help", "tiny").out());
     }

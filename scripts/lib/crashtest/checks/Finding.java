@@ -11,7 +11,16 @@ public interface Finding {
     record Failure(String sentence, Set<Integer> periods) implements Finding {}
 
     /** Missing evidence, which keeps the run from passing. */
-    record Doubt(String reason) implements Finding {}
+    record Doubt(String reason, boolean isEarlyEnd) implements Finding {
+        public Doubt(String reason) {
+            this(reason, false);
+        }
+
+        /** Says only that some faults didn't run. */
+        public static Doubt earlyEnd(String reason) {
+            return new Doubt(reason, true);
+        }
+    }
 
     /**
      * The counts for the table.

@@ -46,8 +46,11 @@ public final class ArgumentFiles {
                 continue;
             }
 
+            // An installed JBang turns @@FILE into @FILE, and that spelling should work without it too.
+            String file = argument.replaceFirst("^@@(?=.)|^@", "");
+
             // Options after the file must not end up in an application's command at the end of the file.
-            List<String> own = read(Path.of(argument.substring(1)));
+            List<String> own = read(Path.of(file));
             ListIterator<String> stored = own.listIterator();
             while (stored.hasNext() && own.get(stored.nextIndex()).matches("(?s)-(?!-$).*")) {
                 options.add(OptionOverrides.Occurrence.read(stored.next(), stored, command, true));
@@ -57,7 +60,7 @@ public final class ArgumentFiles {
                 application = own.subList(stored.nextIndex(), own.size());
                 strayWord = Optional.of(application.get(0))
                         .filter(word -> !word.equals("--"))
-                        .map(word -> "'" + word + "' in " + argument.substring(1));
+                        .map(word -> "'" + word + "' in " + file);
             }
         }
 

@@ -324,7 +324,7 @@ public final class CrashTestOptions {
                         word.matches("--(scenario|guarantee|compare|explore|dependency|max-stall|instances|junit)"))
                 .findFirst()
                 .map(option -> "Warning: " + option + " comes after '--', so it went to the application. If it is meant"
-                        + " for crash-test, put it before '--'. With an installed JBang, write @@FILE for @FILE.");
+                        + " for crash-test, put it before '--', and write @@FILE instead of any @FILE.");
     }
 
     /** Made-up requests must not reach a server that was already running. */

@@ -76,9 +76,8 @@ public final class EnvironmentPlaceholders {
             String subject = missing.size() == 1
                     ? "variable " + missing.get(0) + " isn't"
                     : "variables " + String.join(", ", missing) + " aren't";
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "The environment " + subject + " set, but the options use {env." + missing.get(0) + "}.");
+            String used = "{env." + String.join("}, {env.", missing) + "}";
+            throw new Cli.Exit(Cli.USAGE, "The environment " + subject + " set, but the options use " + used + ".");
         }
 
         written = List.copyOf(arguments);

@@ -127,6 +127,9 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
     }
 
     private static String paragraphs(Stream<Stream<String>> groups) {
-        return groups.flatMap(group -> group).filter(text -> !text.isEmpty()).collect(Collectors.joining("\n\n"));
+        return groups.flatMap(group -> group)
+                .filter(text -> !text.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("\n\n"));
     }
 }

@@ -1,18 +1,23 @@
 package scripts.lib.crashtest.report;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.RunVerdict;
 
 /** Presents the judgement of a crash test as an exit code, as verdict.json and as JUnit tests. */
 public final class CrashVerdict extends RunVerdict {
+    /** With --fail-fast, a run that ends at a failure is short without being inconclusive. */
+    public boolean failsFast;
+
     /** Is empty until the run has ended, and stays empty if its options are invalid. */
     private Optional<Judgement> judgement = Optional.empty();
 
@@ -69,7 +74,9 @@ public final class CrashVerdict extends RunVerdict {
                 expectation.isMet() ? null : lastLine));
         var completeness = new JUnitReport.TestCase(CrashTestCases.TEST_CLASS, JUnitReport.COMPLETENESS_TEST);
         Optional<String> doubt = judgement.flatMap(Judgement::doubt);
-        if (hasBrokenOff || doubt.isPresent()) {
+        if (doubt.isPresent() && hasOnlyFailedFast()) {
+            junit.addSkipped(completeness, "Skipped, because --fail-fast ended the run at its first failure.");
+        } else if (hasBrokenOff || doubt.isPresent()) {
             String reason = doubt.filter(text -> !hasBrokenOff).orElse(lastLine);
             junit.addError(
                     completeness,
@@ -77,6 +84,11 @@ public final class CrashVerdict extends RunVerdict {
         } else {
             junit.addResult(completeness, null);
         }
+    }
+
+    private boolean hasOnlyFailedFast() {
+        List<Finding.Doubt> doubts = judgement.orElseThrow().all(Finding.Doubt.class);
+        return failsFast && hasFailed() && doubts.stream().allMatch(Finding.Doubt::isEarlyEnd);
     }
 
     @Override

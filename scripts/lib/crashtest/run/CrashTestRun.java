@@ -308,6 +308,7 @@ public final class CrashTestRun extends RecordedRun {
             judgement = Families.judge(new History(List.of(setup.run().header(), end)::forEach, List.of()));
         }
         var failureFiles = new FailureFiles(options, common, folder, setup.run().secrets(), judgement);
+        verdict.failsFast = setup.run().limits().failsFast();
         verdict.set(judgement, failureFiles.save(scenario), folder.absolute().resolve("report.html"));
     }
 

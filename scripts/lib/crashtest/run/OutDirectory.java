@@ -22,8 +22,10 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
     /** A run's marker stays, so that an interrupted deletion leaves a directory that can be replaced. */
     private static final Pattern MARKER = Pattern.compile("\\.kraft-lab");
 
-    /** The lock stays too, and so do the directories that an exploration had no permission to delete. */
-    private static final Pattern KEPT = Pattern.compile("\\.kraft-lab-lock|undeletable-\\d+");
+    private static final Pattern LOCK = Pattern.compile("\\.kraft-lab-lock");
+
+    /** An exploration had no permission to delete these, so they stay where they are. */
+    private static final Pattern UNDELETABLE = Pattern.compile("undeletable-\\d+");
 
     private static final Pattern RUN_FILE = Pattern.compile("(events\\.jsonl|history\\.jsonl|verdict\\.json"
             + "|report\\.html|SHA256SUMS|(scenario|schedule|failure|missing|sink-\\d+)\\.txt"
@@ -76,7 +78,8 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
     private List<Path> findEarlierResults(Path directory) throws IOException, InterruptedException {
         boolean isRun = LabFolder.isRun(directory);
         List<Path> entries = entries(directory).stream()
-                .filter(entry -> !matches(KEPT, entry) && !(isRun && matches(MARKER, entry)))
+                .filter(entry -> !matches(LOCK, entry) && !(isRun && matches(MARKER, entry)))
+                .filter(entry -> !(directory.equals(path) && matches(UNDELETABLE, entry)))
                 .toList();
         boolean isExploration = entries.stream().anyMatch(OutDirectory::isTrial);
         for (Path entry : entries) {

@@ -228,6 +228,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         if (hasFailed && state.plan.limits().failsFast()) {
             isEndExplained = true;
+            app.record(new Entry.Note("--fail-fast skipped the faults after the first failure."));
             throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");
         }
 

@@ -39,7 +39,7 @@ final class TableCheck implements HistoryCheck {
                     && rows.stream()
                             .flatMap(row -> row.cells().stream())
                             .anyMatch(cell -> cell.gap().equals(Optional.of(Gap.ENDED_EARLY)))) {
-                findings.add(new Finding.Doubt("--fail-fast ended the table of calls early."));
+                findings.add(Finding.Doubt.earlyEnd("--fail-fast ended the table of calls early."));
             }
             long tested = rows.stream()
                     .flatMap(row -> row.cells().stream())

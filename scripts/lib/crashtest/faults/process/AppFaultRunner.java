@@ -127,7 +127,7 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
         // A record that comes from a retry topic or a repartition topic has rightly been committed in the input.
         InputProgress progress = stage.input().progress();
         boolean hasSteps = stage.traffic().writtenTopics().stream().anyMatch(progress.output::isRead);
-        clock.within(
+        boolean hasCommittedHeldRecord = clock.within(
                 limit,
                 () -> (!hasSteps || trigger.hasCommittedDuringHold())
                         && trigger.heldInputs().anyMatch(progress::isCommitted));
@@ -135,9 +135,10 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
             return;
         }
 
+        // The commit of a held record may have overtaken its write, and so have come just before the hold.
         stage.record(new WriteHold(
                 TimeUnit.NANOSECONDS.toMillis(clock.time().nanoTime() - startNanos),
-                trigger.hasCommittedDuringHold(),
+                hasCommittedHeldRecord || trigger.hasCommittedDuringHold(),
                 clock.timeouts().commitDelay().toMillis()));
     }
 

@@ -103,6 +103,13 @@ class ArgumentFilesTest {
     }
 
     @Test
+    void theSpellingForAnInstalledJBangWorksWithoutIt() throws IOException {
+        String file = file("--input a".getBytes(UTF_8));
+
+        assertEquals(List.of("--input", "a"), expand("@" + file));
+    }
+
+    @Test
     void oneOfSeveralInputsKeepsItsOwnOptions() throws IOException {
         String file = file("--input a --input b".getBytes(UTF_8));
 

@@ -60,6 +60,7 @@ class EnvironmentPlaceholdersTest {
 
         assertEquals(Cli.USAGE, error.code);
         assertEquals(
-                "The environment variables HOST, PORT aren't set, but the options use {env.HOST}.", error.getMessage());
+                "The environment variables HOST, PORT aren't set, but the options use {env.HOST}, {env.PORT}.",
+                error.getMessage());
     }
 }

@@ -95,6 +95,9 @@ class OutDirectoryTest {
     void leavesWhatAnExplorationCouldNotDelete() throws Exception {
         Path exploration = run("out/schedule-1").getParent();
         run("out/undeletable-42/run");
+        Path namesake = Files.createFile(exploration.resolve("schedule-1/undeletable-7"));
+        assertTrue(refusal(exploration, true).contains("undeletable-7"));
+        Files.delete(namesake);
 
         new OutDirectory(exploration, true, Set.of()).prepare();
 

@@ -206,6 +206,18 @@ class SimulatedFaultsTest {
         assertEquals(1_200, crash.inputs() - run.fedAtFaults.get(0), 50);
     }
 
+    @Test
+    void aCommitThatOvertakesTheHeldWriteIsNotCalledMissing() throws Exception {
+        design.bug = Bug.COMMITS_FIRST;
+
+        Simulation run = Simulation.of(design, "crash app with writes held");
+
+        assertEquals(List.of("pass", "fail"), column(run.verdict(), "faults", "result"));
+        assertFalse(
+                run.verdict().objects("faults").get(1).has("note"),
+                run.verdict().toString());
+    }
+
     /** The failover has one second at the full rate and nine at a trickle, and the second fault has its lead time. */
     @ParameterizedTest
     @CsvSource({"await out-of-isr, 350", "wait 10s, 2000"})

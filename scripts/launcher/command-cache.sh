@@ -11,6 +11,9 @@ kl_archive_file=''  # The command's CDS archive. Commands that share an entry st
 kl_command=()       # The java command, without the user's arguments.
 kl_inputs=()        # The files that the checksum covers.
 
+# An installed JBang gets these arguments if it takes over.
+kl_jbang_arguments=()
+
 # JBang replaces an argument of the form @FILE with the contents of that file, so it has to see such arguments.
 is_cacheable() {
   local argument=''
@@ -23,7 +26,7 @@ is_cacheable() {
   done
 }
 
-# Sets kl_jbang_arguments, which an installed JBang gets if it takes over. It passes @@FILE on as @FILE.
+# Sets kl_jbang_arguments. JBang passes @@FILE on as @FILE.
 escape_argument_files() {
   local argument=''
   kl_jbang_arguments=()

@@ -143,9 +143,13 @@ class ServerErrorsTest {
 
     /** The proxy chooses its statements by the version that the server announces. */
     @Test
-    void soDoesAServerThatAnnouncesItselfAsMySql() throws Exception {
+    void aServerThatAnnouncesItselfAsMySqlGetsSeparateStatements() throws Exception {
         try (MariaDb server = new MariaDb("--version=5.7.19")) {
             assertRollsBack(server, List.of("mysql:useServerPrepStmts=false", "mysql:useServerPrepStmts=true"));
+
+            String logged = "SELECT count(*) FROM mysql.general_log WHERE argument LIKE ";
+            assertEquals(6, server.count(logged + "'SIGNAL%'"));
+            assertEquals(0, server.count(logged + "'BEGIN NOT ATOMIC%'"));
         }
     }
 

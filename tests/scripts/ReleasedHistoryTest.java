@@ -71,9 +71,9 @@ class ReleasedHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"crash-test-ids", "crash-test-records"})
+    @ValueSource(strings = {"7785764/crash-test-ids", "7785764/crash-test-records", "61cc165/crash-test-calls"})
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
-        Path run = RELEASE.resolve(name);
+        Path run = RELEASE.resolveSibling(name);
         Event stored = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
 
         Map<String, Object> fields = ResultJson.write(
@@ -85,6 +85,14 @@ class ReleasedHistoryTest {
         assertEquals(stored.list("firstLost"), judged.list("firstLost"));
         assertEquals(stored.list("crashPoints"), judged.list("crashPoints"));
         assertEquals(countsOfRows(stored), countsOfRows(judged));
+        for (String count : List.of("input", "lost", "duplicated", "wrong")) {
+            assertEquals(stored.whole(count), judged.whole(count), count);
+        }
+
+        // Release 7785764 didn't store a table of calls.
+        if (!run.startsWith(RELEASE)) {
+            assertEquals(stored.list("calls"), judged.list("calls"));
+        }
     }
 
     private static List<String> countsOfRows(Event verdict) {

@@ -107,6 +107,10 @@ final class Cases {
                 Case.of(EXACT, "kill-node {node} --dry-run" + EMBEDDED),
                 Case.of(WORDS, "completion topics"),
                 measured("probe --topic compared-writes").alsoAsJson(),
+                measured("find-controller --watch --json").interruptedAt("}").exits(INTERRUPTED),
+                measured("watch-isr --topic compared --interval 50ms --json")
+                        .interruptedAt("\"isr\"")
+                        .exits(INTERRUPTED),
                 measured("watch-leaders --topic compared --json")
                         .interruptedAt("\"partition\":2")
                         .ignoring("controller*")
@@ -128,9 +132,15 @@ final class Cases {
     private static List<Case> clients() {
         return List.of(
                 measured("create-topic {unique} --partitions 1").alsoAsJson(),
+                query("create-topic --create --topic {unique} --replica-assignment 1:2:3,3:1:2 --config"
+                        + " retention.ms=3600000"),
                 measured("perf --num-records 50 --throughput -1 --ledger {out}/ledger.jsonl" + LOAD)
                         .alsoAsJson(),
-                measured("perf-test --num-records 50 --throughput 500" + LOAD),
+                measured("perf --duration 10m --throughput 50 --reporting-interval 100" + LOAD)
+                        .interruptedAt("records sent")
+                        .exits(INTERRUPTED),
+                measuredOnce("perf-test --num-records 50 --throughput 500 --hdr-log {out}/perf.hlog"
+                        + " --percentiles {out}/plot.hgrm" + LOAD),
                 measured("consumer-perf --topic compared --num-records 30 --group {unique}")
                         .alsoAsJson(),
                 measured("resilient-producer --topic compared-writes --count 3 --rate 100 --ledger {out}/ledger.jsonl")

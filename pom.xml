@@ -156,6 +156,7 @@
             <testExclude>Compile.java</testExclude>
             <testExclude>Format.java</testExclude>
             <testExclude>Pom.java</testExclude>
+            <testExclude>SharedCode.java</testExclude>
             <testExclude>SourceLists.java</testExclude>
           </testExcludes>
         </configuration>

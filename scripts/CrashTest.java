@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +31,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.crashtest.options.ArgumentFiles;
 import scripts.lib.crashtest.options.CrashTestOptions;
@@ -104,11 +104,11 @@ public class CrashTest implements Callable<Integer> {
     @Mixin
     Cli.Common common = new Cli.Common() {
         @Override
-        protected CommandLine commandLine(Object script, PrintWriter stdout, PrintWriter stderr) {
+        protected Runner runner(Object script, PrintWriter stdout, PrintWriter stderr) {
             // An argument such as @args.txt belongs to the application, and so does everything after its name.
-            return super.commandLine(script, stdout, stderr)
-                    .setExpandAtFiles(false)
-                    .setStopAtPositional(true);
+            Runner runner = super.runner(script, stdout, stderr);
+            runner.commandLine.setExpandAtFiles(false).setStopAtPositional(true);
+            return runner;
         }
     };
 

@@ -11,17 +11,10 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.StandardOpenOption.*;
-import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.annotation.Annotation;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
-import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -34,18 +27,14 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.*;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
+import java.util.stream.Stream;
+import javax.net.ssl.*;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.*;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
@@ -53,57 +42,46 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Creates topics and waits until they can be relied on.
+ * Creates topics, and waits until a producer can use them.
  *
  * <p>The essential call is {@code admin.createTopics(List.of(new NewTopic(name, partitions, replicas))).all().get()}.
- *
- * <p>The controller answers createTopics as soon as the topic is in its log; brokers learn of it later, and replicas
- * join the ISR later still. This returns when every partition has a leader and a full ISR, and each leader itself
- * answers for its partitions, so that a producer started next gets no UnknownTopicOrPartitionException.
- *
- * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
- *
- * <pre>create-topic test_topic critical_data --if-not-exists --config min.insync.replicas=2</pre>
+ * It returns as soon as the topic is in the controller's log, but the brokers learn of the topic later. This script
+ * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
+ * doesn't get an UnknownTopicOrPartitionException.
  */
 @Command(
         name = "create-topic",
         header = {
-            "./jbang create-topic test_topic critical_data",
-            "./jbang create-topic --create --topic orders --partitions 12 \\",
-            "    --replication-factor 3 --config min.insync.replicas=2"
+            "  ./jbang create-topic test_topic critical_data",
+            "  ./jbang create-topic --create --topic orders --partitions 12 \\",
+            "      --replication-factor 3 --config min.insync.replicas=2"
         },
-        description = {
-            "Creates topics and waits until every partition has a leader and all of its replicas are in sync. It then"
-                    + " prints the leader and the replicas of each partition.",
-            "",
-            "The options are the same as for kafka-topics --create."
-        })
+        description = "Creates topics and waits until every partition has a leader and all of its replicas are in"
+                + " sync. It then prints the leader and the replicas of each partition. The options are the same as for"
+                + " kafka-topics --create.")
 public class CreateTopic implements Callable<Integer> {
-    /** A call may hang on a paused broker; when it is repeated after this time, the client takes another broker. */
-    private static final int ATTEMPT_MS = 4_000;
-
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics to create (default: test_topic).")
-    public List<String> topics = new ArrayList<>();
+    Set<String> topicArguments = new LinkedHashSet<>();
 
     @Option(
             names = "--topic",
             split = ",",
             paramLabel = "TOPIC,...",
+            hideParamSyntax = true,
             description = "The topics to create. This option is an alternative to the TOPIC argument.")
-    Set<String> byOption = new LinkedHashSet<>();
+    Set<String> topicOption = new LinkedHashSet<>();
 
     @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions per topic (default: 8).")
-    public int partitions = 8;
+    Integer partitions;
 
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
             description = "The number of replicas per partition (default: 3).")
-    public short replicationFactor = 3;
+    Short replicationFactor;
 
     @Option(
             names = "--replica-assignment",
@@ -116,19 +94,16 @@ public class CreateTopic implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "KEY=VALUE",
-            description = "Set a topic configuration, such as min.insync.replicas=2. You can repeat this " + "option.")
-    public Map<String, String> configs = new TreeMap<>();
+            description = "Set a topic configuration. You can repeat this option.")
+    Map<String, String> configs = new TreeMap<>();
 
     @Option(
             names = "--if-not-exists",
-            description = "Don't fail if the topic already exists with the requested partitions, replicas and "
-                    + "configuration.")
-    public boolean ifNotExists;
+            description = "Accept an existing topic if it has the partitions, replicas and configurations that you"
+                    + " specified. Options that you leave out aren't compared.")
+    boolean ifNotExists;
 
-    @Option(
-            names = "--create",
-            description = "This option has no effect. It is accepted so that you can reuse the arguments of a"
-                    + " kafka-topics command.")
+    @Option(names = "--create", description = "Has no effect. It lets you reuse the arguments of kafka-topics.")
     boolean create;
 
     // The other actions of kafka-topics are parsed only to tell the user which tool to use.
@@ -145,481 +120,550 @@ public class CreateTopic implements Callable<Integer> {
     boolean modifies;
 
     @Mixin
-    public Common common = new Common();
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Mixin
+    Output output = new Output();
 
     public static void main(String... args) {
-        System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
+        System.exit(run(Output.STDOUT, Output.STDERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
-        CreateTopic script = new CreateTopic();
-        return script.common.run(script, out, err, args);
+        return new CreateTopic().runner().run(out, err, args);
+    }
+
+    Runner runner() {
+        Runner runner = new Runner(this, output, connection);
+        Numbers.registerConverters(runner.commandLine);
+        return runner;
     }
 
     @Override
     public Integer call() throws Exception {
-        rejectOtherActions();
-        wantedTopics(); // Report invalid options before connecting.
-        common.nameCluster(common.client());
+        Settings settings = settings();
+        Clients clients = connection.resolve(output::say);
+        connection.announceCluster(output::say);
 
-        try (Admin admin = common.admin()) {
-            create(admin, this::report);
+        Report report = new Report();
+        try (Admin admin = clients.admin(Map.of())) {
+            new Creator(admin, clients.protocol(), settings, report).create();
+        } finally {
+            report.printTable(settings.topics);
         }
         return OK;
     }
 
-    // ---- Create the topics, and wait until they are in sync ----
+    // ---- The engine ----
 
-    private static Map<String, KafkaFuture<Void>> createTopics(Admin admin, List<Wanted> all, int timeoutMs) {
-        List<NewTopic> topics = all.stream().map(Wanted::toNewTopic).toList();
-        return admin.createTopics(topics, new CreateTopicsOptions().timeoutMs(timeoutMs))
-                .values();
-    }
+    public record Settings(List<String> topics, Layout layout, boolean acceptsExisting, Duration timeout) {}
 
-    /**
-     * Creates the topics that the options name, by one request; passes on each layout once it is in sync. One that is
-     * refused is reported when the others are done.
-     */
-    public void create(Admin admin, Consumer<Layout> each) throws InterruptedException {
-        List<Wanted> all = wantedTopics();
-        int ms = (int) common.timeout.toMillis(); // many may take long
-        var asked = createTopics(admin, all, all.size() == 1 ? Math.min(ms, ATTEMPT_MS) : ms);
-        List<Exit> refused = new ArrayList<>();
-        for (Wanted wanted : all) {
-            try {
-                Creation creation = new Creation(admin, wanted, common.timeout, common.protocol());
-                each.accept(creation.complete(asked.get(wanted.topic), ifNotExists));
-            } catch (Exit e) {
-                if (e.code != FAILED && e.code != USAGE) throw e; // the others would fail as well
-                refused.add(e);
-            }
-        }
-        if (refused.isEmpty()) return;
-        refused.subList(1, refused.size()).forEach(other -> common.say("%s", other.getMessage()));
-        throw refused.get(0);
-    }
+    /** Creates topics with one request, and waits for each in turn. The timeout applies to each topic. */
+    public static final class Creator {
+        /** A request may hang on a paused broker. When it is repeated, the client chooses another broker. */
+        private static final int MAX_ATTEMPT_MS = 4_000;
 
-    /**
-     * Creates a topic, or finds it as wanted, and waits until it has leaders and is in sync. Throws {@link Exit}: 1 it
-     * exists with another layout, or there are too few brokers; 2 the cluster refuses the layout; 11 no active
-     * controller; 15 not in sync in time.
-     */
-    public static Layout create(Admin admin, Wanted wanted, boolean ifNotExists, Duration timeout)
-            throws InterruptedException {
-        Creation creation = new Creation(admin, wanted, timeout, Endpoint.ANY);
-        return creation.complete(creation.request(), ifNotExists);
-    }
+        private static final int MIN_ATTEMPT_MS = 200;
+        private static final int RETRY_INTERVAL_MS = 50;
+        private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int BROKER_LIST_TIMEOUT_MS = 2_000;
 
-    /** One topic on its way from the first request to leaders that answer. */
-    private static final class Creation {
         private final Admin admin;
-        private final Wanted wanted;
-        private final String securityProtocol;
-        private final long start = System.nanoTime(), timeoutMs;
+        private final String protocol;
+        private final long timeoutMs;
+        private final Settings settings;
+        private final Listener listener;
 
-        Creation(Admin admin, Wanted wanted, Duration timeout, String securityProtocol) {
+        /** The topics that exist, but aren't known to be in sync yet. */
+        private final Map<String, Origin> pending = new LinkedHashMap<>();
+
+        private final long startNanos = System.nanoTime();
+        private long deadlineMs;
+
+        public Creator(Admin admin, String securityProtocol, Settings settings, Listener listener) {
             this.admin = admin;
-            this.securityProtocol = securityProtocol;
-            this.wanted = wanted;
-            timeoutMs = timeout.toMillis();
+            this.protocol = securityProtocol;
+            this.timeoutMs = settings.timeout.toMillis();
+            this.settings = settings;
+            this.listener = listener;
         }
 
-        KafkaFuture<Void> request() {
-            return createTopics(admin, List.of(wanted), attemptMs()).get(wanted.topic);
-        }
+        /** If the cluster rejects some of the topics, this fails only after it has completed the others. */
+        public List<ReadyTopic> create() throws InterruptedException {
+            // The controller may need a long time for many topics.
+            long requestMs = settings.topics.size() == 1 ? Math.min(timeoutMs, MAX_ATTEMPT_MS) : timeoutMs;
+            var responses = requestCreation(settings.topics, (int) requestMs);
 
-        Layout complete(KafkaFuture<Void> asked, boolean ifNotExists) throws InterruptedException {
-            Made made = createOrFind(asked);
-            if (made != Made.CREATED) requireSameLayout();
-            String existed = "Topic " + wanted.topic + " already exists with the requested layout."
-                    + " Pass --if-not-exists to accept an existing topic.";
-            if (made == Made.EXISTED && !ifNotExists) throw new Exit(FAILED, existed);
-            List<Partition> partitions = awaitInSync();
-            return new Layout(wanted.topic, made, partitions, wanted.configs, passedMs());
-        }
-
-        /**
-         * Waits until the brokers agree: a full ISR, each leader answers for its partitions, and after that the layout
-         * is still the same.
-         */
-        private List<Partition> awaitInSync() throws InterruptedException {
-            List<Partition> seen = List.of();
-            List<Partition> answered = null;
-            String why = "Its layout keeps changing.";
-            do {
+            List<Exit> rejections = new ArrayList<>();
+            for (String topic : settings.topics) {
+                deadlineMs = elapsedMs() + timeoutMs;
                 try {
-                    seen = describe();
-                    if (seen.equals(answered)) return seen;
-                    answered = null;
-                    if (seen.stream().allMatch(Partition::inSync)) {
-                        askLeaders(seen);
-                        answered = seen;
-                        continue;
+                    Origin origin = awaitCreation(topic, responses.get(topic));
+                    if (origin != Origin.CREATED) {
+                        checkExisting(topic, origin);
                     }
-                } catch (RetriableException e) {
-                    if (seen.isEmpty() && e instanceof org.apache.kafka.common.errors.TimeoutException) throw e;
-                    why = seen.isEmpty()
-                            ? e.getMessage()
-                            : "The metadata shows a full ISR, but not every leader is responding.";
-                }
-                Thread.sleep(50);
-            } while (!isOver());
-            String behind =
-                    seen.stream().filter(p -> !p.inSync()).map(Partition::state).collect(joining(", "));
-            String late = "Topic " + wanted.topic + " still isn't in sync after " + timeoutMs + " ms. ";
-            throw new Exit(MISSED, late + (behind.isEmpty() ? why : "It is waiting for " + behind + "."));
-        }
-
-        /** Returns the topic as one broker knows it, in the order of its partitions. */
-        private List<Partition> describe() throws InterruptedException {
-            List<String> topic = List.of(wanted.topic);
-            TopicDescription found = ask(ms -> admin.describeTopics(topic, new DescribeTopicsOptions().timeoutMs(ms))
-                    .topicNameValues()
-                    .get(wanted.topic));
-            return found.partitions().stream().map(Partition::of).toList(); // which Admin has sorted
-        }
-
-        private void askLeaders(List<Partition> partitions) throws InterruptedException {
-            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-            for (Partition p : partitions) ends.put(new TopicPartition(wanted.topic, p.partition), OffsetSpec.latest());
-            get(admin.listOffsets(ends, new ListOffsetsOptions().timeoutMs(attemptMs()))
-                    .all());
-        }
-
-        private Map<String, String> configs() throws InterruptedException {
-            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, wanted.topic);
-            var configs = ask(ms -> admin.describeConfigs(List.of(topic), new DescribeConfigsOptions().timeoutMs(ms))
-                    .all());
-            Map<String, String> found = new HashMap<>();
-            configs.get(topic).entries().forEach(entry -> found.put(entry.name(), entry.value()));
-            return found;
-        }
-
-        /** Asks until the time is over: a broker may not know the topic yet, or not answer at all. */
-        private <T> T ask(IntFunction<KafkaFuture<T>> question) throws InterruptedException {
-            while (true) {
-                try {
-                    return get(question.apply(attemptMs()));
-                } catch (RetriableException e) {
-                    if (isOver()) throw e;
-                    Thread.sleep(50);
+                    pending.put(topic, origin);
+                } catch (Exit e) {
+                    if (e.code == NO_CONTROLLER) {
+                        throw e;
+                    }
+                    rejections.add(e);
                 }
             }
-        }
 
-        /** Returns the answer, or throws the cluster's error; each call has its own time limit. */
-        private static <T> T get(KafkaFuture<T> answer) throws InterruptedException {
-            try {
-                return answer.get();
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof ApiException problem ? problem : new CompletionException(e.getCause());
+            List<ReadyTopic> ready = new ArrayList<>();
+            for (String name : List.copyOf(pending.keySet())) {
+                List<Partition> partitions =
+                        awaitInSync(name).stream().map(Partition::of).toList();
+                ReadyTopic topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs());
+                ready.add(topic);
+                listener.onReady(topic);
+                deadlineMs = elapsedMs() + timeoutMs;
             }
+
+            if (!rejections.isEmpty()) {
+                rejections.stream().skip(1).forEach(listener::onFurtherRejection);
+                throw rejections.get(0);
+            }
+            return ready;
         }
 
-        private Made createOrFind(KafkaFuture<Void> asked) throws InterruptedException {
-            String failed = "Cannot create topic " + wanted.topic;
-            for (boolean tried = false; ; tried = true) {
+        private Map<String, KafkaFuture<Void>> requestCreation(List<String> names, int requestMs) {
+            var topics = names.stream().map(settings.layout::toNewTopic).toList();
+            var options = new CreateTopicsOptions().timeoutMs(requestMs);
+            return admin.createTopics(topics, options).values();
+        }
+
+        private Origin awaitCreation(String topic, KafkaFuture<Void> firstResponse) throws InterruptedException {
+            KafkaFuture<Void> response = firstResponse;
+            for (int attempt = 1; ; attempt++) {
                 try {
-                    get(asked);
-                    return Made.CREATED;
+                    get(response);
+                    return Origin.CREATED;
                 } catch (TopicExistsException e) {
-                    return tried ? Made.MAYBE : Made.EXISTED;
+                    return attempt == 1 ? Origin.EXISTED : Origin.UNKNOWN;
                 } catch (InvalidReplicationFactorException e) {
-                    String factor = " with replication factor " + wanted.replicationFactor;
-                    throw new Exit(FAILED, failed + factor + ": " + brokers(e) + ".");
+                    throw tooFewBrokers(topic, brokersOrThrow(e));
                 } catch (AuthorizationException e) {
-                    String needs = "Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
-                    throw new Exit(
-                            FAILED, "The principal isn't authorized to create topic " + wanted.topic + ". " + needs);
+                    String advice = ". Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
+                    throw new Exit(FAILED, "The principal isn't authorized to create topic " + topic + advice);
                 } catch (AuthenticationException e) {
-                    throw e; // an InvalidConfigurationException for Kafka, but not of the topic
+                    // This is an InvalidConfigurationException too, but it isn't about the topic.
+                    throw e;
                 } catch (InvalidConfigurationException
                         | InvalidPartitionsException
                         | InvalidReplicaAssignmentException e) {
-                    throw new Exit(USAGE, failed + ": " + e.getMessage());
+                    throw new Exit(USAGE, "Cannot create topic " + topic + ": " + e.getMessage());
                 } catch (RetriableException e) {
-                    requireController(e, tried);
-                    asked = request();
+                    requireController(topic, attempt, e);
+                    response = requestCreation(List.of(topic), attemptMs()).get(topic);
                 }
             }
         }
 
-        private void requireSameLayout() throws InterruptedException {
-            String difference = wanted.difference(describe(), configs());
-            if (!difference.isEmpty()) {
-                String problem = "Topic " + wanted.topic + " already exists with a different layout: ";
-                throw new Exit(FAILED, problem + difference + ".");
+        /** Brokers can lag, so a full ISR counts only if each leader responds and the metadata then stays the same. */
+        private List<TopicPartitionInfo> awaitInSync(String topic) throws InterruptedException {
+            List<TopicPartitionInfo> partitions = List.of();
+            List<Integer> down = List.of();
+            String problem = "Its layout keeps changing.";
+            do {
+                try {
+                    partitions = describe(topic);
+                    if (partitions.stream().map(Partition::of).allMatch(Partition::hasFullIsr)) {
+                        askLeaders(topic, partitions);
+                        if (describe(topic).equals(partitions)) {
+                            return partitions;
+                        }
+                    }
+                } catch (RetriableException e) {
+                    if (partitions.isEmpty() && e instanceof org.apache.kafka.common.errors.TimeoutException) {
+                        throw e;
+                    }
+                    String silentLeader = "The metadata shows a full ISR, but not every leader is responding.";
+                    problem = partitions.isEmpty() ? e.getMessage() : silentLeader;
+                }
+
+                if (down.isEmpty()) {
+                    down = findDownBrokers(partitions);
+                    if (!down.isEmpty()) {
+                        listener.onBrokersDown(new LinkedHashMap<>(pending), down);
+                    }
+                }
+                Thread.sleep(RETRY_INTERVAL_MS);
+            } while (!isLate());
+            throw notInSync(topic, partitions, problem);
+        }
+
+        /** Returns the partitions in order, as one broker knows them. */
+        private List<TopicPartitionInfo> describe(String topic) throws InterruptedException {
+            var topics = retry(ms -> admin.describeTopics(List.of(topic), new DescribeTopicsOptions().timeoutMs(ms))
+                    .allTopicNames());
+            return topics.get(topic).partitions();
+        }
+
+        /** Only a partition's leader can report its end offset. */
+        private void askLeaders(String topic, List<TopicPartitionInfo> partitions) throws InterruptedException {
+            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+            partitions.forEach(info -> ends.put(new TopicPartition(topic, info.partition()), OffsetSpec.latest()));
+            var options = new ListOffsetsOptions().timeoutMs(attemptMs());
+            get(admin.listOffsets(ends, options).all());
+        }
+
+        /** A fenced broker is outside the ISR and has no address. One that has just died still has both. */
+        private List<Integer> findDownBrokers(List<TopicPartitionInfo> partitions) {
+            Set<Node> suspects = new TreeSet<>(Comparator.comparing(Node::id));
+            for (TopicPartitionInfo partition : partitions) {
+                partition.replicas().stream()
+                        .filter(replica ->
+                                !replica.isEmpty() || !partition.isr().contains(replica))
+                        .forEach(suspects::add);
+            }
+            suspects.removeIf(broker -> !broker.isEmpty() && responds(broker));
+            return ClusterNodes.ids(suspects);
+        }
+
+        private void checkExisting(String topic, Origin origin) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            var partitions = describe(topic).stream().map(Partition::of).toList();
+            var configs =
+                    retry(ms -> admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(ms))
+                            .all());
+
+            List<String> differences = settings.layout.differences(partitions, configs.get(resource));
+            String exists = "Topic " + topic + " already exists with ";
+            if (!differences.isEmpty()) {
+                throw new Exit(FAILED, exists + "a different layout: " + String.join("; ", differences) + ".");
+            }
+            if (origin == Origin.EXISTED && !settings.acceptsExisting) {
+                String advice = "Pass --if-not-exists to accept an existing topic.";
+                throw new Exit(FAILED, exists + "the requested layout. " + advice);
             }
         }
 
-        /** Throws {@link Exit} 11 if the time is over, or if most nodes do not answer when they are asked again. */
-        private void requireController(RetriableException e, boolean tried) throws InterruptedException {
-            List<Node> nodes = nodes(e);
-            List<Node> answering = nodes.stream()
-                    .filter(n -> Endpoint.answers(n.host(), n.port(), 1000, securityProtocol))
-                    .toList();
-            boolean isMinority = tried && answering.size() * 2 <= nodes.size();
-            if (answering.isEmpty() && isOver()) throw e;
-            if (answering.isEmpty() || !isOver() && !isMinority) return;
-            String within = isOver() ? " within " + timeoutMs + " ms" : "";
-            String total = nodes.size() == 1 ? "1 node" : nodes.size() + " nodes";
-            String which = (answering.size() == 1 ? "node " : "nodes ") + commas(ids(answering));
-            String seen = "The command can reach " + answering.size() + " of " + total + " (" + which + ").";
-            throw new Exit(
-                    NO_CONTROLLER,
-                    "No active controller responded" + within + " to the request to create topic " + wanted.topic + ". "
-                            + seen + " The topic hasn't been created, but the request may still take effect later.");
+        /** Gives up at the timeout, or if most nodes are silent after a second attempt. */
+        private void requireController(String topic, int attempt, RetriableException e) throws InterruptedException {
+            List<Node> nodes = brokersOrThrow(e);
+            List<Node> responding = nodes.stream().filter(this::responds).toList();
+            if (responding.isEmpty() && isLate()) {
+                throw e;
+            }
+
+            boolean lacksMajority = attempt > 1 && !responding.isEmpty() && responding.size() * 2 <= nodes.size();
+            if (lacksMajority || isLate()) {
+                String message = "No active controller responded" + (isLate() ? " within " + timeoutMs + " ms" : "")
+                        + " to the request to create topic " + topic + ". The command can reach " + responding.size()
+                        + " of " + nodes.size() + (nodes.size() == 1 ? " node (" : " nodes (")
+                        + nodeList(ClusterNodes.ids(responding))
+                        + "). The topic hasn't been created, but the request may still take effect later.";
+                throw new Exit(NO_CONTROLLER, message);
+            }
         }
 
-        private String brokers(ApiException why) throws InterruptedException {
-            List<Node> nodes = nodes(why);
-            String count = nodes.size() == 1 ? "1 broker is" : nodes.size() + " brokers are";
-            return nodes.stream()
+        private Exit tooFewBrokers(String topic, List<Node> brokers) {
+            short factor = settings.layout.toNewTopic(topic).replicationFactor();
+            String count = brokers.size() == 1 ? "1 broker is" : brokers.size() + " brokers are";
+            String reason = brokers.stream()
                     .map(node -> node.id() + (node.isFenced() ? " fenced" : ""))
-                    .collect(joining(", ", count + " registered (", ")"));
+                    .collect(joining(", ", count + " registered (", ")."));
+            String problem = "Cannot create topic " + topic + " with replication factor " + factor;
+            return new Exit(FAILED, problem + ": " + reason);
         }
 
-        /** Returns the registered brokers; if not even they are known, what led here is the answer. */
-        private List<Node> nodes(ApiException why) throws InterruptedException {
+        private Exit notInSync(String topic, List<TopicPartitionInfo> partitions, String otherProblem) {
+            String behind = partitions.stream()
+                    .map(Partition::of)
+                    .filter(partition -> !partition.hasFullIsr())
+                    .map(Partition::describe)
+                    .collect(joining(", "));
+            String reason = behind.isEmpty() ? otherProblem : "It is waiting for " + behind + ".";
+            return new Exit(MISSED, "Topic " + topic + " still isn't in sync after " + timeoutMs + " ms. " + reason);
+        }
+
+        /** If not even the brokers can be listed, the original error is the best explanation. */
+        private List<Node> brokersOrThrow(ApiException original) throws InterruptedException {
             try {
-                return ClusterNodes.brokers(admin, 2_000);
-            } catch (ExecutionException unknown) {
-                throw why;
+                return ClusterNodes.brokers(admin, BROKER_LIST_TIMEOUT_MS);
+            } catch (ExecutionException e) {
+                throw original;
             }
         }
 
-        private long passedMs() {
-            return (System.nanoTime() - start) / 1_000_000;
+        private boolean responds(Node node) {
+            return Endpoint.responds(node, PROBE_TIMEOUT_MS, protocol);
         }
 
-        private boolean isOver() {
-            return passedMs() >= timeoutMs;
+        /** Repeats a request until the deadline, because a broker may not know the topic yet, or may not respond. */
+        private <T> T retry(IntFunction<KafkaFuture<T>> requestWithTimeoutMs) throws InterruptedException {
+            while (true) {
+                try {
+                    return get(requestWithTimeoutMs.apply(attemptMs()));
+                } catch (RetriableException e) {
+                    if (isLate()) {
+                        throw e;
+                    }
+                    Thread.sleep(RETRY_INTERVAL_MS);
+                }
+            }
+        }
+
+        private static <T> T get(KafkaFuture<T> response) throws InterruptedException {
+            try {
+                return response.get();
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof ApiException error ? error : new CompletionException(e.getCause());
+            }
+        }
+
+        private long elapsedMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        private boolean isLate() {
+            return elapsedMs() >= deadlineMs;
         }
 
         private int attemptMs() {
-            return (int) Math.max(200, Math.min(timeoutMs - passedMs(), ATTEMPT_MS));
+            return (int) Math.max(MIN_ATTEMPT_MS, Math.min(deadlineMs - elapsedMs(), MAX_ATTEMPT_MS));
         }
     }
 
-    // ---- Requested and actual layouts ----
-
     /**
-     * The layout that a topic should have. Configurations that are not named here are not compared.
+     * The requested layout. For a part that is left out, a new topic gets the default, and an existing topic may have
+     * any value. A count of -1 selects the broker's default.
      *
      * @param assignment the broker IDs of each partition, or an empty list to let the controller choose them
      */
-    public record Wanted(
-            String topic,
-            int partitions,
-            short replicationFactor,
-            Map<String, String> configs,
-            List<List<Integer>> assignment) {
-        public Wanted(String topic, int partitions, short replicationFactor, Map<String, String> configs) {
-            this(topic, partitions, replicationFactor, configs, List.of());
-        }
+    public record Layout(
+            Optional<Integer> partitions,
+            Optional<Short> replicationFactor,
+            List<List<Integer>> assignment,
+            Map<String, String> configs) {
+        private static final int DEFAULT_PARTITIONS = 8;
+        private static final short DEFAULT_REPLICATION_FACTOR = 3;
 
-        NewTopic toNewTopic() {
+        NewTopic toNewTopic(String name) {
             if (assignment.isEmpty()) {
-                return new NewTopic(topic, partitions, replicationFactor).configs(configs);
+                short factor = replicationFactor.orElse(DEFAULT_REPLICATION_FACTOR);
+                return new NewTopic(name, partitions.orElse(DEFAULT_PARTITIONS), factor).configs(configs);
             }
 
             Map<Integer, List<Integer>> byPartition = new TreeMap<>();
             assignment.forEach(brokers -> byPartition.put(byPartition.size(), brokers));
-            return new NewTopic(topic, byPartition).configs(configs);
+            return new NewTopic(name, byPartition).configs(configs);
         }
 
-        /** Describes how an existing topic differs; empty when it does not. */
-        String difference(List<Partition> found, Map<String, String> foundConfigs) {
+        List<String> differences(List<Partition> actual, Config actualConfig) {
+            var replicas = actual.stream().map(Partition::replicas).toList();
+            Set<Integer> factors = replicas.stream().map(List::size).collect(toCollection(TreeSet::new));
+            int count = partitions.orElse(-1);
+            int factor = replicationFactor.orElse((short) -1);
+
             List<String> differences = new ArrayList<>();
-            if (found.size() != partitions) {
-                differences.add("the partition count is " + found.size() + " instead of " + partitions);
+            if (count != -1 && count != actual.size()) {
+                differences.add("the partition count is " + actual.size() + " instead of " + count);
             }
-            Set<Integer> factors = new TreeSet<>();
-            found.forEach(partition -> factors.add(partition.replicas.size()));
-            if (!factors.equals(Set.of((int) replicationFactor))) {
-                differences.add("the replication factor is " + commas(factors) + " instead of " + replicationFactor);
+            if (factor != -1 && !factors.equals(Set.of(factor))) {
+                differences.add("the replication factor is " + commas(factors) + " instead of " + factor);
             }
-            List<List<Integer>> replicas =
-                    found.stream().map(Partition::replicas).toList();
             if (!assignment.isEmpty() && !assignment.equals(replicas)) {
                 differences.add("the replica assignment is " + replicas + " instead of " + assignment);
             }
-            configs.forEach((key, value) -> {
-                String existing = Objects.requireNonNullElse(foundConfigs.get(key), "undefined");
-                if (!value.equals(existing)) differences.add(key + " is " + existing + " instead of " + value);
+            configs.forEach((name, value) -> {
+                ConfigEntry entry = actualConfig.get(name);
+                String existing = entry == null ? null : entry.value();
+                if (existing == null || !parse(existing).equals(parse(value))) {
+                    differences.add(name + " is " + Objects.toString(existing, "undefined") + " instead of " + value);
+                }
             });
-            return String.join("; ", differences);
+            return differences;
+        }
+
+        /** A broker reports the value that it parsed, such as 0.1 for 0.10. Before Kafka 2.6, it omits the type. */
+        private static Object parse(String value) {
+            for (var type : List.of(ConfigDef.Type.LONG, ConfigDef.Type.DOUBLE, ConfigDef.Type.BOOLEAN)) {
+                try {
+                    Object parsed = ConfigDef.parseType("", value, type);
+                    return parsed instanceof Number ? new BigDecimal(parsed.toString()).stripTrailingZeros() : parsed;
+                } catch (ConfigException | NumberFormatException e) {
+                    // The value has another type.
+                }
+            }
+            // The order doesn't matter in any of a topic's lists, such as cleanup.policy.
+            return Set.copyOf((List<?>) ConfigDef.parseType("", value, ConfigDef.Type.LIST));
         }
     }
+
+    public interface Listener {
+        void onReady(ReadyTopic topic);
+
+        /** The topics exist, but their replicas on these brokers aren't available. */
+        default void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {}
+
+        /** The first rejection is thrown instead. */
+        default void onFurtherRejection(Exit rejection) {}
+    }
+
+    /** The origin is unknown if the topic exists after a request that got no response. */
+    public enum Origin {
+        CREATED,
+        EXISTED,
+        UNKNOWN
+    }
+
+    public record ReadyTopic(String name, Origin origin, List<Partition> partitions, long elapsedMs) {}
 
     public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
         static Partition of(TopicPartitionInfo info) {
             int leader = info.leader() == null ? -1 : info.leader().id();
-            return new Partition(info.partition(), leader, ids(info.replicas()), ids(info.isr()));
+            List<Integer> replicas = ClusterNodes.ids(info.replicas());
+            return new Partition(info.partition(), leader, replicas, ClusterNodes.ids(info.isr()));
         }
 
-        boolean inSync() {
+        boolean hasFullIsr() {
             return leader >= 0 && isr.size() == replicas.size();
         }
 
-        Map<String, Object> fields() {
-            return new TreeMap<>(Map.of("partition", partition, "leader", leader, "replicas", replicas, "isr", isr));
-        }
-
-        String state() {
+        String describe() {
             String led = leader < 0 ? "no leader" : "leader " + leader;
             return "partition " + partition + " (" + led + ", ISR " + commas(isr) + " of " + commas(replicas) + ")";
         }
     }
 
-    /** How a topic came to be; MAYBE: it exists after an attempt without an answer, which may have created it. */
-    enum Made {
-        CREATED,
-        EXISTED,
-        MAYBE
-    }
+    // ---- From the options to the settings ----
 
-    /** A topic that is in sync, and how long that took. */
-    public record Layout(String topic, Made made, List<Partition> partitions, Map<String, String> configs, long ms) {
-        /** Returns whether the cluster said so to this command. */
-        boolean created() {
-            return made == Made.CREATED;
-        }
-
-        String sentence() {
-            String beginning = created() ? "Created topic " + topic : "Found topic " + topic;
-            if (made == Made.MAYBE) beginning = "Topic " + topic + " is ready";
-            return beginning + ". All replicas were in sync after " + ms + " ms.";
-        }
-
-        Object[] fields() {
-            var each = partitions.stream().map(Partition::fields).toList();
-            return new Object[] {"topic", topic, "created", created(), "configs", configs, "partitions", each, "ms", ms
-            };
-        }
-    }
-
-    // ---- Options ----
-
-    private void rejectOtherActions() {
-        String scope = "create-topic only creates topics. ";
+    private Settings settings() {
+        String scope = "create-topic only creates topics. For %s, use Apache Kafka's kafka-topics.sh.";
         if (modifies) {
-            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
+            throw new Exit(USAGE, scope.formatted("--delete and --alter"));
         }
         if (inspects) {
-            throw new Exit(
-                    USAGE,
-                    scope + "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run './jbang"
-                            + " watch-isr --once' to list the topics and count their in-sync replicas.");
+            String alternative =
+                    " You can also run './jbang watch-isr --once' to list the topics and count their in-sync replicas.";
+            throw new Exit(USAGE, scope.formatted("--describe and --list") + alternative);
         }
-    }
 
-    List<Wanted> wantedTopics() {
-        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
-        int partitionCount = assignment.isEmpty() ? partitions : assignment.size();
-        short replicaCount = assignment.isEmpty()
-                ? replicationFactor
-                : (short) assignment.get(0).size();
-        return topics().stream()
-                .distinct()
-                .map(topic -> new Wanted(topic, partitionCount, replicaCount, configs, assignment))
-                .toList();
-    }
-
-    /** Returns the topics, given as arguments or options. Throws {@link Exit} 2 if both were used and differ. */
-    private List<String> topics() {
-        if (topics.isEmpty()) {
-            return byOption.isEmpty() ? List.of("test_topic") : List.copyOf(byOption);
-        }
-        if (!byOption.isEmpty() && !byOption.equals(new LinkedHashSet<>(topics))) {
-            String both = "The arguments (" + String.join(", ", topics) + ") and --topic ("
-                    + String.join(", ", byOption) + ")";
+        Set<String> named = topicArguments.isEmpty() ? topicOption : topicArguments;
+        if (!topicOption.isEmpty() && !topicOption.equals(named)) {
+            String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
+                    + String.join(", ", topicOption) + ")";
             throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
         }
-        return topics;
+
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        var layout = new Layout(
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+        List<String> topics = named.isEmpty() ? List.of("test_topic") : List.copyOf(named);
+        return new Settings(topics, layout, ifNotExists, connection.timeout);
     }
 
-    /** Returns the broker IDs of each partition. */
     private List<List<Integer>> parseAssignment() {
-        var parsed = common.spec.commandLine().getParseResult();
-        if (parsed.hasMatchedOption("--partitions") || parsed.hasMatchedOption("--replication-factor")) {
+        if (partitions != null || replicationFactor != null) {
             throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
         }
 
         List<List<Integer>> assignment = new ArrayList<>();
-        for (String partition : replicaAssignment.replace(" ", "").split(",", -1)) {
-            if (!partition.matches("\\d{1,9}(:\\d{1,9})*")) {
+        for (String brokers : replicaAssignment.replace(" ", "").split(",", -1)) {
+            if (!brokers.matches("\\d{1,9}(:\\d{1,9})*")) {
                 throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
             }
-            assignment.add(
-                    Arrays.stream(partition.split(":")).map(Integer::valueOf).toList());
+            assignment.add(Stream.of(brokers.split(":")).map(Integer::valueOf).toList());
         }
         return assignment;
     }
 
-    // ---- Output ----
+    // ---- The output ----
 
-    private void report(Layout layout) {
-        common.say("%s", layout.sentence());
-        common.emit("topic", layout.fields());
-        if (!common.json) {
-            print(layout);
+    record TopicEvent(
+            String topic, boolean created, Map<String, String> configs, List<Partition> partitions, long ms) {}
+
+    private final class Report implements Listener {
+        private final List<ReadyTopic> ready = new ArrayList<>();
+
+        @Override
+        public void onReady(ReadyTopic topic) {
+            boolean isCreated = topic.origin == Origin.CREATED;
+            output.say(
+                    "%s. All replicas were in sync after %d ms.", outcome(topic.name, topic.origin), topic.elapsedMs);
+            output.emit("topic", new TopicEvent(topic.name, isCreated, configs, topic.partitions, topic.elapsedMs));
+            ready.add(topic);
+
+            boolean isDefault = topicArguments.isEmpty() && topicOption.isEmpty();
+            if (isCreated && isDefault && !LabCluster.owns(connection.bootstrapServer)) {
+                Path file = connection.commandConfig;
+                String config = file == null ? "" : " --command-config " + Invocation.quote(file.toString());
+                output.say("You didn't specify a topic, so the default topic was created. To delete it, use the tool"
+                        + " from an Apache Kafka installation: kafka-topics.sh --bootstrap-server "
+                        + connection.bootstrapServer + config + " --delete --topic " + topic.name);
+            }
         }
 
-        boolean isDefaultTopic = topics.isEmpty() && byOption.isEmpty();
-        if (isDefaultTopic && layout.created() && !Common.isLab(common.bootstrapServer)) {
-            sayHowToRemove(layout.topic);
+        @Override
+        public void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {
+            topics.forEach((name, origin) -> output.say(outcome(name, origin) + "."));
+            output.say("Waiting for the replicas on %s, which can't be reached.", nodeList(brokers));
+
+            String addresses = connection.bootstrapServer;
+            if (LabCluster.owns(addresses) || LabCluster.addresses().contains(addresses)) {
+                output.say("To bring them back, run: ./jbang start-node "
+                        + commas(brokers).replace(',', ' '));
+            } else {
+                output.say("To bring them back, start %s.", nodeList(brokers));
+            }
+        }
+
+        @Override
+        public void onFurtherRejection(Exit rejection) {
+            output.say(rejection.getMessage());
+        }
+
+        private static String outcome(String topic, Origin origin) {
+            return switch (origin) {
+                case CREATED -> "Created topic " + topic;
+                case EXISTED -> "Found topic " + topic;
+                case UNKNOWN -> "Topic " + topic + " exists";
+            };
+        }
+
+        /** The table comes last, so that no message interrupts it. A single topic doesn't get a column. */
+        void printTable(List<String> requested) {
+            int width = requested.stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
+            String format = (requested.size() == 1 ? "%.0s" : "%-" + width + "s  ") + "%-10s %-7s %-12s %s";
+            if (!ready.isEmpty()) {
+                output.print(format.formatted("TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR"));
+            }
+            for (ReadyTopic topic : ready) {
+                for (Partition row : topic.partitions) {
+                    String replicas = commas(row.replicas);
+                    output.print(format.formatted(topic.name, row.partition, row.leader, replicas, commas(row.isr)));
+                }
+            }
         }
     }
 
-    private void sayHowToRemove(String topic) {
-        String config = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
-        String at = common.bootstrapServer + config + " --delete --topic " + topic;
-        common.say(
-                "You didn't specify a topic, so the default topic was created. To delete it, use the tool from an"
-                        + " Apache Kafka installation: kafka-topics.sh --bootstrap-server %s",
-                at);
-    }
-
-    private static List<Integer> ids(List<Node> nodes) {
-        return nodes.stream().map(Node::id).toList();
+    private static String nodeList(List<Integer> ids) {
+        return (ids.size() == 1 ? "node " : "nodes ") + commas(ids);
     }
 
     private static String commas(Collection<?> values) {
         return values.stream().map(String::valueOf).collect(joining(","));
     }
 
-    private boolean hasHeading; // above the first topic, which need not be the first that was named
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
 
-    private void print(Layout layout) {
-        if (!hasHeading) print("TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR");
-        hasHeading = true;
-        for (Partition p : layout.partitions)
-            print(layout.topic, p.partition, p.leader, commas(p.replicas), commas(p.isr));
-    }
+    public static final int OK = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int UNREACHABLE = 10;
+    public static final int NO_CONTROLLER = 11;
+    public static final int MISSED = 15;
+    public static final int INTERRUPTED = 130;
 
-    /** Prints a row; the topic has a column only if there are several. */
-    private void print(Object topic, Object... cells) {
-        if (topics().size() > 1) {
-            int width = topics().stream().mapToInt(String::length).max().orElse(0);
-            common.out.printf(Locale.ROOT, "%-" + (Math.max(5, width) + 2) + "s", topic);
-        }
-        common.out.printf(Locale.ROOT, "%-10s %-7s %-12s %s%n", cells);
-    }
-
-    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
-    public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
-    public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
-
-    public static final String VERSION = "0.2.0";
-
-    /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
+    /** An expected failure. Its message states the problem and the fix. */
     public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
         public final int code;
 
-        public Exit(int code, String sentence) {
-            super(sentence);
+        public Exit(int code, String message) {
+            super(message);
             this.code = code;
         }
 
@@ -629,554 +673,201 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** The options of every script, what it prints, and how it reaches the cluster. */
-    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab " + VERSION)
-    public static class Common {
-        public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
-        /** What cluster up writes for clients. */
-        static final Path LAB_CLIENT = Path.of(
-                System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
-                "cluster/client.properties");
+    /**
+     * Creates the Kafka clients for one cluster.
+     *
+     * @param clusterName how an error message refers to the cluster
+     */
+    public record Clients(Properties properties, Duration timeout, String clusterName) {
+        private static final int PROBE_TIMEOUT_MS = 1_500;
 
-        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
-        private static final String UNKNOWN_DOCKER_HOSTS =
-                "Cannot connect to Kafka at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: the host name is unknown\\.";
+        public String addresses() {
+            return properties.getProperty("bootstrap.servers");
+        }
 
-        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+        public String protocol() {
+            return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
 
-        /** Matches a client property with a secret, which must not be copied into a log. Group 1 is its name. */
-        private static final String SECRET_PROPERTY = "(?s)((?:password|secret|jaas\\.config|\\.key))=.*";
+        /** Returns a copy of the client properties with the overrides applied. */
+        public Properties propertiesWith(Map<String, ?> overrides) {
+            Properties copy = (Properties) properties.clone();
+            overrides.forEach((name, value) -> copy.put(name, String.valueOf(value)));
+            return copy;
+        }
 
-        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
-        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
-        public boolean json;
+        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
+        public Admin admin(Map<String, ?> overrides) {
+            Properties config = propertiesWith(overrides);
+            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
-        @Option(
-                names = "--events",
-                paramLabel = "FILE",
-                description = "Append the command's events to this file in JSON Lines format.")
-        public File events;
+            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
+            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
+            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
+            return create(Admin::create, config);
+        }
 
-        @Option(
-                names = {"-v", "--verbose"},
-                description = "Show stack traces and the Kafka client's log messages.")
-        public boolean verbose;
+        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
+        public String usableAddresses(Endpoint.State... tolerated) {
+            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            if (found.containsKey(Endpoint.USABLE)) {
+                return found.get(Endpoint.USABLE);
+            }
+            for (Endpoint.State state : tolerated) {
+                if (found.containsKey(state)) {
+                    return found.get(state);
+                }
+            }
 
+            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
+            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Calls a client's constructor, and reports rejected properties as a usage error. */
+        public static <T> T create(Function<Properties, T> constructor, Properties config) {
+            try {
+                return constructor.apply(config);
+            } catch (KafkaException e) {
+                boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
+                if (usesSasl && !config.containsKey("sasl.jaas.config")) {
+                    throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
+                }
+                throw Failures.invalidProperties(e);
+            }
+        }
+    }
+
+    /** Lists the brokers of a cluster, and reads their settings. */
+    public static final class ClusterNodes {
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
+        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
+                }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+            }
+        }
+
+        public static List<Integer> ids(Collection<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        }
+    }
+
+    /** Turns the options that select a cluster into client properties. */
+    public static class ConnectionOptions {
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
-                        + "lab's cluster).",
-                defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
+                defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
-                        + "$$KAFKA_COMMAND_CONFIG).",
+                description = "A file of client properties, such as TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
         @Option(
                 names = "--timeout",
                 paramLabel = "DURATION",
-                description = "How long to wait before giving up (default: 30s). Specify a duration such as 500ms"
-                        + " or 2m.")
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
-        @Spec(Spec.Target.MIXEE)
-        public CommandLine.Model.CommandSpec spec;
+        @CommandLine.Spec
+        CommandLine.Model.CommandSpec spec;
 
-        public PrintWriter out, err;
-        public Consumer<Map<String, Object>> listener = event -> {};
-        public Executor writer = Runnable::run; // of events: a thread of its own where a disk may be slow
-        public Duration patience = Duration.ofSeconds(10); // of Ctrl-C with a script that cleans up
-        // A script may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut, originalErr;
-        private volatile int errorColumns;
-        private boolean isClusterFixed;
-        private boolean isAddressFromCaller;
-        private final Set<String> said = ConcurrentHashMap.newKeySet();
-
-        /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
-        public int run(Callable<Integer> script, PrintWriter out, PrintWriter err, String... args) {
-            Thread worker = Thread.currentThread();
-            CompletableFuture<Void> end = new CompletableFuture<>();
-            Thread hook = new Thread(() -> {
-                worker.interrupt();
-                end.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
-                        .join();
-            });
-            Runtime.getRuntime().addShutdownHook(hook);
-            try {
-                int code = commandLine(script, out, err).execute(args);
-                // ./jbang replaces the CDS archive of a run that ended before it used most classes.
-                String archive = System.getProperty("kl_archive");
-                if (archive != null && (code == USAGE || code == UNREACHABLE)) new File(archive + ".few").mkdir();
-                out.flush(); // of a Printer, checkError() does not
-                boolean isLost = out.checkError() && StandardStream.isStdoutOnDisk();
-                String lost = "The output couldn't be written. Check whether the disk is full.";
-                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
-                if (code != OK && hook.getState() != Thread.State.NEW) {
-                    return INTERRUPTED;
-                }
-                return isLost && code == OK ? explain(new Exit(FAILED, lost)) : code;
-            } catch (OutOfMemoryError e) {
-                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
-                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
-            } finally {
-                err.flush();
-                if (hook.getState() == Thread.State.NEW) Runtime.getRuntime().removeShutdownHook(hook);
-                end.complete(null);
+        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        public Clients resolve(Consumer<String> warnings) {
+            // A shell disables a variable for one command by setting it to an empty string.
+            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
+                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
             }
-        }
-
-        /**
-         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
-         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
-         */
-        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            CommandLine line = embeddedCommandLine(script, err, listener);
-            // The caller sets the required options later, so their absence isn't an error.
-            line.getCommandSpec().parser().collectErrors(true);
-            line.parseArgs();
-        }
-
-        /** Like {@link #embed}, but takes the options from a command line. */
-        public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
-            return script;
-        }
-
-        private CommandLine embeddedCommandLine(
-                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            this.listener = listener;
-            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
-        }
-
-        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
-        public void connectTo(String bootstrapServer, Path commandConfig) {
-            this.commandConfig = commandConfig;
-            if (bootstrapServer != null) {
-                this.bootstrapServer = bootstrapServer;
-                isAddressFromCaller = true;
+            if (Path.of("").equals(commandConfig)) {
+                commandConfig = null;
             }
-        }
 
-        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
-        public boolean hasExplicitAddress() {
-            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
-        }
-
-        protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
-            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-            this.out = out;
-            this.err = err;
-            originalOut = out;
-            originalErr = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
-            Numbers.registerConverters(line);
-            HelpLayout.install(line);
-            return line.setOut(out)
-                    .setErr(err)
-                    .setCaseInsensitiveEnumValuesAllowed(true)
-                    .setParameterExceptionHandler((e, a) -> explain(usageError(e.getMessage())))
-                    .setExecutionExceptionHandler((e, cli, parsed) -> explain(e));
-        }
-
-        /** picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private static Exit usageError(String message) {
-            return new Exit(
-                    USAGE, message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "") + " (see --help)");
-        }
-
-        private int explain(Exception problem) {
-            if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
-            Exit exit = exit(problem);
-            say("%s", exit.getMessage());
-
-            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
-            if (dockerHosts.matches() && isLabRunning()) {
-                suggestLabAddresses(dockerHosts.group(1));
+            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+                useLabHome(warnings);
             }
-            return exit.code;
-        }
 
-        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
-        private static boolean isLabRunning() {
-            if (hasRunningNode()) {
-                return true;
+            Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+                properties.put("bootstrap.servers", bootstrapServer);
             }
-            return System.getenv("KRAFT_LAB_HOME") == null
-                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
-                            .containsKey("");
+            return clientsFor(properties);
         }
 
-        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
-        private void suggestLabAddresses(String dockerAddresses) {
-            String labAddresses = labAddresses();
-            List<String> typed = spec.commandLine().getParseResult().originalArgs();
-            List<String> corrected = new ArrayList<>(typed);
-            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
-            if (corrected.equals(typed)) {
-                // The addresses came from a file or a variable. The option overrides both.
-                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
-            }
-            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
-
-            say("These host names work only inside Docker. The lab's cluster is running on this");
-            say("machine. To connect to it, run:");
-            say("  %s", Invocation.command(spec.name(), corrected));
-        }
-
-        private static String labAddresses() {
-            try {
-                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
-            } catch (IOException e) {
-                // A cluster with the default ports doesn't need this file.
-                return LAB_NODES;
-            }
-        }
-
-        /** Returns how a script ends that an exception has ended. */
-        public Exit exit(Throwable e) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) return new Exit(exit.getExitCode(), e.getMessage());
-            if (e instanceof InterruptedException) return new Exit(INTERRUPTED, "Interrupted.");
-            if (e instanceof AuthenticationException) {
-                return unreachable(reason(e));
-            }
-            if (e instanceof AuthorizationException) {
-                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
-            }
-            if (e instanceof org.apache.kafka.common.errors.TimeoutException) return unreachable(Endpoint.MUTE);
-            if (e instanceof ConfigException) return refused(e);
-            if (e.getCause() != null) return exit(e.getCause());
-            String problem = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(FAILED, problem + " (use -v to see the stack trace)");
-        }
-
-        /** Returns in words what went wrong. The first cause knows most, but of some only the class says it. */
-        public static String reason(Throwable e) {
-            if (e.getCause() != null) return reason(e.getCause());
-            String why = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-            if (why != null) return why;
-            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
-            return kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
-        }
-
-        public static String notWritten(String file, IOException e) {
-            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
-        }
-
-        /** Prints a sentence to stdout, unless --json is set. On a terminal, it is wrapped between words. */
-        public void print(String sentence) {
-            if (!json) {
-                out.println(TerminalWidth.wrap(sentence, TerminalWidth.of(originalOut)));
-            }
-        }
-
-        /** Prints a line of progress or a warning to stderr. */
-        public void say(String format, Object... args) {
-            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
-            err.println(TerminalWidth.wrap(Invocation.adapt(printable(message)), errorWidth()));
-        }
-
-        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
-        int errorWidth() {
-            if (errorColumns == 0) {
-                errorColumns = TerminalWidth.of(originalErr);
-            }
-            return errorColumns;
-        }
-
-        void sayOnce(String warning) {
-            if (said.add(warning)) say("%s", warning);
-        }
-
-        public void emit(String type, Object... pairs) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (int i = 0; i < pairs.length; i += 2) fields.put((String) pairs[i], pairs[i + 1]);
-            emit(type, fields);
-        }
-
-        /** Emits an event that is defined by a record. See {@link EventRecords}. */
-        public void emit(Record event) {
-            emit(EventRecords.type(event), EventRecords.fields(event));
-        }
-
-        /** Writes an event to --events, to the listener, and with --json to stdout. */
-        public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = newEvent(spec.name(), type, fields);
-            writer.execute(() -> write(event));
-        }
-
-        private void write(Map<String, Object> event) {
-            listener.accept(event);
-            try {
-                if (json || events != null) {
-                    publish(jsonLine(event));
-                }
-            } catch (IOException e) {
-                throw new Exit(FAILED, notWritten("--events " + events, e));
-            }
-        }
-
-        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
-        public void publish(String line) throws IOException {
-            if (json) {
-                out.println(line);
-            }
-            if (events != null) {
-                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
-            }
-        }
-
-        /** Returns an Admin of the addresses that answer, else of those that may: it stays with a paused broker. */
-        public Admin admin(Object... pairs) {
-            Properties properties = client(pairs);
-            properties.put("bootstrap.servers", usable(properties, Endpoint.MUTE));
-            int ms = new AdminClientConfig(properties).getInt("request.timeout.ms"); // may be above --timeout
-            properties.put("request.timeout.ms", "" + Math.min(ms, timeout.toMillis()));
-            properties.putIfAbsent("default.api.timeout.ms", "" + timeout.toMillis());
-            return create(Admin::create, properties);
-        }
-
-        /**
-         * Makes all clients connect to this cluster. Otherwise, the default ports would lead to the cluster in
-         * the user's home, which may have other ports.
-         *
-         * @param settings the file with the client properties, or null
-         */
-        public void useOnly(String addresses, Path settings) {
-            bootstrapServer = addresses;
-            commandConfig = settings;
-            isClusterFixed = true;
-        }
-
-        /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
-        public Properties client(Object... pairs) {
-            if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = hasExplicitAddress();
-            if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
-            if (("" + commandConfig).isEmpty()) commandConfig = null;
-            boolean isLab = bootstrapServer.equals(LAB_NODES);
-            if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
-                commandConfig = LAB_CLIENT;
-            }
-            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
-                sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
-                        + " cluster. Run './jbang cluster status' to find out.");
-            }
-            Properties properties = new Properties();
-            try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
-                        .originals());
-            } catch (IOException | IllegalArgumentException e) {
-                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
-            }
-            if (!isTyped) bootstrapServer = properties.getProperty("bootstrap.servers", bootstrapServer);
-            bootstrapServer = bootstrapServer.replaceAll("\\h", " "); // a web page has other blanks as well
+        /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
+        public Clients clientsFor(Properties properties) {
+            bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
-            for (int i = 0; i < pairs.length; i += 2) properties.put("" + pairs[i], "" + pairs[i + 1]);
-            return properties;
+            return new Clients(properties, timeout, clusterName());
         }
 
-        /** Returns the clients' security.protocol. */
-        public String protocol() {
-            return client().getProperty("security.protocol", "PLAINTEXT");
+        /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
+        public void announceCluster(Consumer<String> warnings) {
+            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+                warnings.accept("Using the cluster at " + bootstrapServer + ".");
+            }
         }
 
-        /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        private static boolean isHomeDown() {
-            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        public boolean hasExplicitAddress() {
+            return spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
-        private static boolean hasRunningNode() {
-            File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
+        String clusterName() {
+            return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        private static boolean runs(File node) {
+        void useLabHome(Consumer<String> warnings) {
+            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
+                commandConfig = LabCluster.CLIENT_FILE;
+            }
+            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                        + " another cluster. Run './jbang cluster status' to find out.");
+            }
+        }
+
+        /** Kafka's config providers replace placeholders such as ${env:NAME}. */
+        Properties readCommandConfig() {
             try {
-                Object pid = JSON.std.mapFrom(new File(node, "node.json")).get("pid");
-                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
-            } catch (IOException | RuntimeException e) {
-                return false; // it is no node, or has never run
-            }
-        }
-
-        /** Returns the bootstrap addresses without an obstacle, else those with a tolerated one, or ends with 10. */
-        public String usable(Properties properties, String... tolerated) {
-            String protocol = properties.getProperty("security.protocol", "PLAINTEXT");
-            Map<String, String> found = Endpoint.obstacles(nodes(bootstrapServer), 1_500, protocol);
-            if (found.containsKey("")) return found.get("");
-            for (String obstacle : tolerated) if (found.containsKey(obstacle)) return found.get(obstacle);
-            throw unreachable(String.join(". At another address, ", found.keySet()));
-        }
-
-        public Exit unreachable(String why) {
-            String settings = commandConfig == null ? "" : " with the settings in " + commandConfig;
-            String problem = why.replace("NotAfter:", "the certificate expired on");
-            String target = bootstrapServer + settings;
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + target + ": " + problem + ".");
-        }
-
-        /** Parses HOST:PORT,... into nodes with the ids -1, -2, ... */
-        public static List<Node> nodes(String addresses) {
-            List<Node> nodes = new ArrayList<>();
-            for (String address : addresses.strip().split("\\s*,\\s*")) {
-                Integer port = Utils.getPort(address);
-                String wrong = "'" + address + "' is not a broker address. Use HOST:PORT, as in localhost:9092.";
-                if (port == null || port > 65_535) throw new Exit(USAGE, wrong);
-                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
-            }
-            return nodes;
-        }
-
-        /** Makes a client, or ends with 2 and what it has against its properties. */
-        public static <T> T create(Function<Properties, T> constructor, Properties properties) {
-            try {
-                return constructor.apply(properties);
-            } catch (KafkaException e) {
-                boolean isSasl = properties.getProperty("security.protocol", "").startsWith("SASL");
-                if (!isSasl || properties.containsKey("sasl.jaas.config")) throw refused(e);
-                throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
-            }
-        }
-
-        private static Exit refused(Throwable e) {
-            if (e.getCause() != null) return refused(e.getCause());
-            String why = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(USAGE, "The Kafka client rejected its properties: " + why + ".");
-        }
-
-        /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
-        public void nameCluster(Properties client) {
-            String at = client.getProperty("bootstrap.servers");
-            if (!hasExplicitAddress() && !isLab(at)) {
-                sayOnce("Using the cluster at " + at + ".");
-            }
-        }
-
-        /** Whether addresses are those of the lab's own nodes. */
-        static boolean isLab(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
-        }
-    }
-
-    /** Returns a text from a cluster, record or file with everything escaped that could forge a line or a colour. */
-    public static String printable(Object value) {
-        var control = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]").matcher("" + value);
-        IntFunction<String> escape = half -> String.format(Locale.ROOT, "\\\\u%04x", half);
-        return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
-    }
-
-    /** Returns an event with the current time. The source is the name of the command that observed it. */
-    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", timestamp());
-        event.put("source", source);
-        event.put("type", type);
-        event.putAll(fields);
-        return event;
-    }
-
-    public static String jsonLine(Map<String, Object> event) throws IOException {
-        return printable(JSON.std.asString(event));
-    }
-
-    public static String timestamp() {
-        return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
-    }
-
-    /** Parses durations and client property files. */
-    public static final class InputParser {
-        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-        private static final Map<String, Integer> MILLIS_PER_UNIT =
-                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-
-        /** A decoder substitutes this character for invalid bytes. */
-        private static final String REPLACEMENT_CHARACTER = "\ufffd";
-
-        private static final String BYTE_ORDER_MARK = "\ufeff";
-
-        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
-        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-
-        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
-        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
-
-        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration parseDuration(String text) {
-            String normalized = text.strip().toLowerCase(Locale.ROOT);
-            if (normalized.matches("[\\d.]+")) {
-                normalized += "s";
-            }
-            if (!normalized.matches("(" + DURATION_PART + ")+")) {
-                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
-            }
-
-            double totalMs = 0;
-            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
-            while (parts.find()) {
-                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
-            }
-            return Duration.ofMillis(Math.round(totalMs));
-        }
-
-        /**
-         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
-         *
-         * @param file the file to read, or null for empty properties
-         */
-        public static Properties readProperties(Path file) throws IOException {
-            Properties properties = new Properties();
-            if (file == null) {
+                Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+                properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 return properties;
+            } catch (IOException | IllegalArgumentException e) {
+                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
-
-            byte[] bytes = readBytes(file);
-            String text = new String(bytes, UTF_8);
-            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
-            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
-                text = new String(bytes, UTF_16);
-            }
-            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
-            if (isLatin1) {
-                text = new String(bytes, ISO_8859_1);
-            }
-            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
-
-            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
-            }
-            return properties;
-        }
-
-        private static byte[] readBytes(Path file) throws IOException {
-            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPE_CONTENTS.put(file, bytes);
-            }
-            return bytes;
         }
     }
 
-    /** Finds out why a client cannot use a node: clients do not say that, they only time out. */
+    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
     public static final class Endpoint {
-        static final String CONTROLLER = "the port belongs to a controller. Specify a broker's port instead";
-        public static final String MUTE =
-                "there is no response. Run './jbang find-controller' to see which nodes are down";
-        static final String NOBODY = "nothing is listening there. Start a cluster with './jbang cluster up', or"
-                + " specify your own with --bootstrap-server";
-        static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
+        public record State(String problem) {}
 
-        /** The first version of the DescribeCluster request that can include fenced brokers. */
-        private static final short LISTS_FENCED_BROKERS = 2;
+        public static final State USABLE = new State("");
+        public static final State CONTROLLER =
+                new State("the port belongs to a controller. Specify a broker's port instead");
+        public static final State SILENT =
+                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
+                + " './jbang cluster up', or specify your own with --bootstrap-server");
+
+        /** In place of a security.protocol, this asks only whether Kafka responds. */
+        public static final String ANY = "any";
 
         private static final int TLS_ALERT = 0x15;
         private static final int TLS_HANDSHAKE = 0x16;
@@ -1184,100 +875,93 @@ public class CreateTopic implements Callable<Integer> {
         /** A broker may take this many times as long to respond as the bootstrap server did. */
         private static final int SLOWDOWN_TOLERATED = 4;
 
-        /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
-        public static boolean answers(String host, int port, int timeoutMs) {
-            return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
+        public static List<Node> parse(String addresses) {
+            List<Node> nodes = new ArrayList<>();
+            for (String address : addresses.strip().split("\\s*,\\s*")) {
+                Integer port = Utils.getPort(address);
+                if (port == null || port > 65_535) {
+                    String advice = "Use HOST:PORT, as in localhost:9092.";
+                    throw new Exit(USAGE, "'" + address + "' is not a broker address. " + advice);
+                }
+                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
+            }
+            return nodes;
         }
 
-        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
-        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
-            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
+        public static String address(Node node) {
+            return Utils.formatAddress(node.host(), node.port());
         }
 
-        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
-        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
+        /** Returns true if Kafka responds. A connection isn't enough, because a paused process accepts it. */
+        public static boolean responds(Node node, int timeoutMs, String protocol) {
             try {
-                return !isAnotherNode(node, timeoutMs, protocol);
+                askVersions(node, timeoutMs, protocol);
+                return true;
             } catch (IOException | RuntimeException e) {
                 return e instanceof SSLException;
             }
         }
 
-        /**
-         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
-         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
-         *
-         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
-         */
-        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                return false;
-            }
-
-            try {
-                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
-                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-                Map<Integer, Node> brokers;
-                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
-                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
-                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
-                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
-                } else {
-                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
-                }
-                return !brokers.isEmpty() && !brokers.containsKey(node.id());
-            } catch (IOException | RuntimeException e) {
-                // Kafka has responded once, and nothing proves that it is another node.
-                return false;
-            }
+        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
+            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
         }
 
-        /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */
-        static Map<String, String> obstacles(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Map<String, CompletableFuture<String>> why = new LinkedHashMap<>();
-            for (Node node : nodes)
-                why.computeIfAbsent(
-                        Utils.formatAddress(node.host(), node.port()),
-                        at -> supplyAsync(() -> obstacle(node, timeoutMs, protocol), task -> new Thread(task).start()));
-            return why.keySet().stream().collect(groupingBy(at -> why.get(at).join(), TreeMap::new, joining(",")));
+        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
+            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
         }
 
-        /** Returns why a client of this security.protocol cannot use a node, or "". */
-        private static String obstacle(Node node, int timeoutMs, String protocol) {
-            boolean isPlain = protocol.equals("PLAINTEXT");
-            String hangUp = MUTE;
+        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
+        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
+            Executor newThread = task -> new Thread(task).start();
+            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+            for (Node node : nodes) {
+                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
+                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
+            }
+            Function<String, State> awaitState = address -> states.get(address).join();
+            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
+        }
+
+        private static State probe(Node node, int timeoutMs, String protocol) {
+            State afterDisconnect = SILENT;
             try {
                 long startNanos = System.nanoTime();
-                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
                 long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) return "security.protocol requires TLS, but the listener doesn't use it";
-                if (!isPlain) return "";
-                if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
-                hangUp = "the broker requires authentication. Set security.protocol=SASL_PLAINTEXT in the"
-                        + " --command-config file";
-                var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
-                // Clients go on to the addresses that it names.
+                if (protocol.endsWith("SSL")) {
+                    return new State("security.protocol requires TLS, but the listener doesn't use it");
+                } else if (!protocol.equals("PLAINTEXT")) {
+                    return USABLE;
+                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                    return CONTROLLER;
+                }
+
+                // A client continues with the addresses in the metadata, so one of those must work too.
+                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
+                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
                 int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty()
-                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
-                Node broker = brokers.iterator().next();
-                return "the cluster advertises the address " + broker.host() + ":" + broker.port()
-                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
+                    return USABLE;
+                }
+                return new State("the cluster advertises the address " + address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers");
             } catch (SSLException e) {
-                String advice = "Set security.protocol=SSL in the --command-config file";
-                return isPlain ? "the listener requires TLS. " + advice : "";
+                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
             } catch (UnknownHostException e) {
-                return "the host name is unknown";
+                return new State("the host name is unknown");
             } catch (ConnectException | NoRouteToHostException e) {
-                return NOBODY;
+                return CLOSED;
             } catch (ProtocolException e) {
-                return "the server on that port isn't Kafka";
+                return new State("the server on that port isn't Kafka");
             } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? MUTE : hangUp;
+                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
             }
+        }
+
+        private static State needsProtocol(String problem, String protocol) {
+            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
         /**
@@ -1315,7 +999,7 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
+        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
             ByteBuffer question = request.serializeWithHeader(header);
@@ -1325,8 +1009,10 @@ public class CreateTopic implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
-                if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
+                int firstByte = size >>> 24;
+                if (firstByte != 0) {
+                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
+                }
                 return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
@@ -1349,206 +1035,150 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */
-    public static final class EventRecords {
-        private record Layout(String type, List<RecordComponent> components) {}
-
-        /** Reflection looks at each class only once, because a run can have millions of events. */
-        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
-
-        private EventRecords() {}
-
-        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
-        public static String type(Record event) {
-            return layout(event).type();
+    /** Gives each exception its exit code and a message for the user. */
+    public static final class Failures {
+        /** The name of the cluster appears in the message if the connection to it has failed. */
+        public static Exit toExit(Throwable e, String cluster) {
+            if (e instanceof CommandLine.IExitCodeGenerator exit) {
+                return new Exit(exit.getExitCode(), e.getMessage());
+            } else if (e instanceof InterruptedException) {
+                return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof AuthenticationException) {
+                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+            } else if (e instanceof AuthorizationException) {
+                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
+            } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
+                return unreachable(cluster, Endpoint.SILENT.problem());
+            } else if (e instanceof ConfigException) {
+                return invalidProperties(e);
+            } else if (e.getCause() != null) {
+                return toExit(e.getCause(), cluster);
+            }
+            return new Exit(FAILED, describe(e) + " (use -v to see the stack trace)");
         }
 
-        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
-        public static Map<String, Object> fields(Record event) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (RecordComponent component : layout(event).components()) {
+        public static Exit unreachable(String cluster, String problem) {
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+        }
+
+        static Exit invalidProperties(Throwable e) {
+            return new Exit(USAGE, "The Kafka client rejected its properties: " + describe(e) + ".");
+        }
+
+        public static String notWritten(String file, IOException e) {
+            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
+        }
+
+        /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
+        public static String reason(Throwable e) {
+            if (e.getCause() != null) {
+                return reason(e.getCause());
+            }
+
+            String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+            return message == null ? words : message;
+        }
+
+        private static String describe(Throwable e) {
+            return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+        }
+    }
+
+    /** Parses durations, client property files and argument files. */
+    public static final class InputParser {
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
+        public static Duration parseDuration(String text) {
+            String normalized = text.strip().toLowerCase(Locale.ROOT).replaceFirst("^[\\d.]+$", "$0s");
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
+                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
+            while (parts.find()) {
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
+            }
+            return Duration.ofMillis(Math.round(totalMs));
+        }
+
+        /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+        public static Properties parseProperties(byte[] bytes) throws IOException {
+            Optional<String> unicode = decodeUnicode(bytes);
+            String text = unicode.orElse(new String(bytes, ISO_8859_1));
+            Properties properties = new Properties();
+            properties.load(new StringReader(text));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+            if (isGarbled || text.contains("\0")) {
+                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+            }
+            return properties;
+        }
+
+        /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+        static String[] expandFiles(String... arguments) {
+            List<String> expanded = new ArrayList<>();
+            for (String argument : arguments) {
+                expand(argument, expanded, new HashSet<>());
+            }
+            return expanded.toArray(String[]::new);
+        }
+
+        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+            if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+                expanded.add(argument.replaceFirst("^@@", "@"));
+            } else if (filesRead.add(argument)) {
                 try {
-                    Object value = component.getAccessor().invoke(event);
-                    if (value != null) {
-                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
-                    }
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("Cannot read " + component, e);
+                    byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                    String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                } catch (IOException e) {
+                    throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
             }
-            return fields;
         }
 
-        private static Layout layout(Record event) {
-            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
-                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
-                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
-            });
+        /** Splits the text of an argument file by picocli's rules for quotes and comments. */
+        public static List<String> splitArguments(String text) throws IOException {
+            StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+            tokens.resetSyntax();
+            tokens.wordChars('!', Character.MAX_VALUE);
+            tokens.whitespaceChars(0, ' ');
+            tokens.quoteChar('"');
+            tokens.quoteChar('\'');
+            tokens.commentChar('#');
+
+            List<String> arguments = new ArrayList<>();
+            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+                arguments.add(tokens.sval);
+            }
+            return arguments;
+        }
+
+        /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+        private static Optional<String> decodeUnicode(byte[] bytes) {
+            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+            return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }
     }
 
-    /**
-     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
-     * min.insync.replicas at their dots.
-     */
-    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
-        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
-        @Retention(RetentionPolicy.RUNTIME)
-        public @interface Group {
-            String value();
-        }
-
-        static final String COMMON_GROUP = "Common options";
-
-        private static final String DEFAULT_GROUP = "Options";
-        private static final int WIDTH = 80;
-        private static final int DESCRIPTION_COLUMN = 26;
-        private static final String USAGE_PREFIX = "Usage: ";
-        private static final String CONTINUATION = " \\";
-
-        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
-        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
-
-        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
-        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
-
-        static void install(CommandLine line) {
-            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
-            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
-        }
-
-        @Override
-        public String render(CommandLine.Help help) {
-            CommandLine.Model.CommandSpec command = help.commandSpec();
-            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
-
-            StringBuilder page = new StringBuilder();
-            if (texts.header().length > 0) {
-                page.append("Examples:\n");
-                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
-                page.append('\n');
-            }
-
-            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
-            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
-            if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(0, texts.footer()));
-            }
-            return page.toString().replace("\n", System.lineSeparator());
-        }
-
-        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
-        private static String fold(String example) {
-            if (example.length() <= WIDTH) {
-                return example.stripTrailing() + "\n";
-            }
-
-            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
-            if (!start.lookingAt()) {
-                return example + "\n";
-            }
-            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
-        }
-
-        /** Adds the required options to picocli's abbreviated synopsis. */
-        private static String usage(CommandLine.Help help) {
-            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
-            }
-
-            String required = help.commandSpec().options().stream()
-                    .filter(option -> option.required())
-                    .map(option -> label(option) + " ")
-                    .collect(joining());
-            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
-            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
-        }
-
-        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
-            Map<String, String> rows = new LinkedHashMap<>();
-            for (var parameter : command.positionalParameters()) {
-                if (!parameter.hidden()) {
-                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
-                }
-            }
-
-            Map<Class<?>, String> titles = new HashMap<>();
-            for (var option : command.options()) {
-                String title = DEFAULT_GROUP;
-                if (option.usageHelp() || option.versionHelp()) {
-                    title = COMMON_GROUP;
-                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
-                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
-                }
-
-                if (!option.hidden()) {
-                    rows.merge(title, row(label(option), option.description()), String::concat);
-                }
-            }
-
-            // The common options come last, wherever the command declares them.
-            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
-            return rows;
-        }
-
-        /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
-        private static Optional<String> groupTitle(AnnotatedElement option) {
-            for (Annotation annotation : option.getAnnotations()) {
-                Class<?> type = annotation.annotationType();
-                if (type.getName().endsWith("HelpLayout$Group")) {
-                    try {
-                        return Optional.of((String) type.getMethod("value").invoke(annotation));
-                    } catch (ReflectiveOperationException e) {
-                        throw new IllegalStateException("Cannot read " + annotation, e);
-                    }
-                }
-            }
-            return Optional.empty();
-        }
-
-        private static String label(CommandLine.Model.OptionSpec option) {
-            String names = String.join(", ", option.names());
-            if (option.arity().max() == 0) {
-                return names;
-            }
-            return option.arity().min() == 0
-                    ? names + "[=" + option.paramLabel() + "]"
-                    : names + " " + option.paramLabel();
-        }
-
-        /** The description starts on the next line if the label is too long. */
-        private static String row(String label, String[] description) {
-            String start = "  " + label;
-            String text = wrap(DESCRIPTION_COLUMN, description);
-            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
-            return fits ? start + text.substring(start.length()) : start + "\n" + text;
-        }
-
-        private static String wrap(int indent, String... paragraphs) {
-            StringBuilder text = new StringBuilder();
-            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                String line = (" ".repeat(indent) + paragraph).stripTrailing();
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
-                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
-                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
-                text.append('\n');
-            }
-            return text.toString();
-        }
-
-        /** The texts in picocli's annotations are format strings. */
-        private static String expand(String text) {
-            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
-        }
-    }
-
-    /**
-     * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
-     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path. With JBang's catalog, they type
-     * {@code jbang cluster@kraft-lab up}, and with the release JAR {@code java -jar kraft-lab.jar cluster up}.
-     */
+    /** Rewrites a suggested command, such as {@code ./jbang cluster up}, for the way that the user started this one. */
     public static final class Invocation {
         /** If the user started the release JAR, this system property holds the path that they typed. */
         public static final String JAR_PROPERTY = "kraft-lab.jar";
@@ -1558,61 +1188,55 @@ public class CreateTopic implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
-        /** Matches the files of the repository that messages refer to. */
-        private static final Pattern OWN_FILE =
-                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
-                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
-
         private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
 
-        private Invocation() {}
+        private static final Map<String, String> STANDALONE_FILES = Map.of(
+                "create-topic", "CreateTopic.java",
+                "perf", "PerfTest.java",
+                "find-controller", "FindController.java",
+                "kill-node", "KillNode.java",
+                "start-node", "KillNode.java --restore",
+                "watch-isr", "WatchIsr.java",
+                "resilient-producer", "ResilientProducer.java");
 
-        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
-        public static String adapt(String message) {
-            // Messages must quote the user's own arguments unchanged.
-            String javaCommand = System.getProperty("sun.java.command", "");
-            String adapted = javaCommand.contains(LAUNCHER) ? message : adaptCommands(message);
-            return OWN_FILE.matcher(adapted)
-                    .replaceAll(file ->
-                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
+        static String adaptCommands(String message) {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
         }
 
-        /** Adapts the result of {@link #command}, but none of its arguments. */
-        public static String adaptCommand(String command) {
-            int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
-            return end < 0 ? command : adaptCommands(command.substring(0, end)) + command.substring(end);
+        private static String rewrite(String message) {
+            Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
+            return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
         }
 
-        private static String adaptCommands(String message) {
-            String jar = System.getProperty(JAR_PROPERTY);
-            if (jar != null) {
-                return startWith("java -jar " + quote(jar), message);
+        /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */
+        private static String howToStart(String name) {
+            String launcher = System.getenv("KRAFT_LAB_LAUNCHER");
+            if (System.getProperty(JAR_PROPERTY) != null) {
+                return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
+            } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
+                return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
+            } else if (isCatalogRegistered()) {
+                return "jbang " + name + "@kraft-lab";
+            } else if (isInClone()) {
+                return "jbang " + name;
             }
-            if (isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""))) {
-                return forCatalog(message);
-            }
-            return findLauncher()
-                    .filter(launcher -> !isInClone())
-                    .map(launcher -> startWith(quote(launcher.toString()), message))
-                    .orElse(message);
+            String file = STANDALONE_FILES.get(name);
+            return file == null ? "KRAFT_LAB_CLONE/jbang " + name : "jbang " + file;
         }
 
-        private static String locate(String file) {
-            if (isInClone()) {
-                return file;
-            }
-
-            Optional<Path> launcher = findLauncher();
-            if (launcher.isPresent()) {
-                return quote(launcher.get().resolveSibling(file).toString());
-            }
-            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
-        }
-
-        private static Optional<Path> findLauncher() {
-            return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
-                    .map(Path::of)
-                    .filter(Path::isAbsolute);
+        /** JBang looks for catalogs in the working directory, in its parents, and in JBang's own directory. */
+        private static boolean isCatalogRegistered() {
+            String own = System.getenv().getOrDefault("JBANG_DIR", System.getProperty("user.home") + "/.jbang");
+            Stream<Path> nearby = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent);
+            return Stream.concat(nearby, Stream.of(Path.of(own))).anyMatch(directory -> {
+                try {
+                    return Files.readString(directory.resolve("jbang-catalog.json"))
+                            .contains("\"kraft-lab\"");
+                } catch (IOException noCatalog) {
+                    return false;
+                }
+            });
         }
 
         private static boolean isInClone() {
@@ -1622,9 +1246,7 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-            for (String argument : arguments) {
-                command.add(quote(argument));
-            }
+            arguments.forEach(argument -> command.add(quote(argument)));
             return command.toString();
         }
 
@@ -1640,229 +1262,49 @@ public class CreateTopic implements Callable<Integer> {
             }
             return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
         }
-
-        /**
-         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
-         *
-         * @param javaCommand the main class of this JVM, followed by its arguments
-         */
-        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
-            boolean isPlainJBang =
-                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
-            return isPlainJBang && javaCommand.startsWith("scripts.");
-        }
-
-        static String forCatalog(String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
-        }
-
-        static String startWith(String start, String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
-        }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
-    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
-        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
-        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+    /** Locates the lab's own cluster, which the commands use unless the user names another. */
+    public static final class LabCluster {
+        public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
+        static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
+        private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
+        static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
+        private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        private static final int FILE_TYPE_MASK = 0170000;
-        private static final int PIPE_FILE_TYPE = 0010000;
-        private static final int SOCKET_FILE_TYPE = 0140000;
-
-        private final String fileDescriptor;
-
-        /** This is null until it is first needed, because finding it out starts a process. */
-        private Boolean isTty;
-
-        StandardStream(PrintStream stream, Charset charset) {
-            super(stream, true, charset);
-            fileDescriptor = stream == System.out ? "1" : "2";
+        /** Returns true if all addresses have the form of the lab's nodes. */
+        public static boolean owns(String addresses) {
+            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
+            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
         }
 
-        /** Returns true if the stream is a terminal that supports cursor movement. */
-        public static boolean isTerminal(PrintWriter stream) {
-            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
-            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
-        }
-
-        /** Returns true if a failed write to stdout may indicate a full disk instead of a closed pipe. */
-        static boolean isStdoutOnDisk() {
-            File stdout = new File("/dev/stdout");
+        static String addresses() {
             try {
-                // The size alone doesn't tell, because a pipe can report the size of the file system that names it.
-                int type = (Integer) Files.getAttribute(stdout.toPath(), "unix:mode") & FILE_TYPE_MASK;
-                return type != PIPE_FILE_TYPE && type != SOCKET_FILE_TYPE && stdout.getTotalSpace() > 0;
-            } catch (IOException | UnsupportedOperationException unknown) {
-                return false;
-            }
-        }
-
-        /** Returns true if this stream is connected to a terminal. */
-        @Override
-        public synchronized boolean getAsBoolean() {
-            if (isTty == null) {
-                isTty = isTty(fileDescriptor);
-            }
-            return isTty;
-        }
-
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
-        /**
-         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
-         * terminals or, in newer Java versions, neither of them.
-         */
-        static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
-                return false;
-            }
-
-            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
-            try {
-                return test.start().onExit().join().exitValue() == 0;
+                Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
+                return client.getProperty("bootstrap.servers", DEFAULT_ADDRESSES);
             } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return DEFAULT_ADDRESSES;
+            }
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        static boolean isRunning() {
+            File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
+            return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
+                    || CHOSEN_HOME.isEmpty()
+                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+        }
+
+        private static boolean hasProcess(File directory) {
+            try {
+                Object pid = JSON.std.mapFrom(new File(directory, "node.json")).get("pid");
+                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
+            } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
         }
     }
-
-    /** Measures the terminal's width, and wraps lines that exceed it. */
-    public static final class TerminalWidth {
-        /** The width of a file, a pipe, or a writer supplied by another script. */
-        public static final int NO_LIMIT = Integer.MAX_VALUE;
-
-        static final Size DEFAULT_SIZE = new Size(24, 80);
-
-        private static final int HANGING_INDENT_COLUMNS = 2;
-
-        /** A table cell would be hard to read if it were wrapped into fewer columns. */
-        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
-
-        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
-        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
-
-        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
-        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
-
-        /**
-         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
-         * it follows a colon at the end of the line.
-         */
-        private static final Pattern WORD =
-                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
-
-        record Size(int rows, int columns) {}
-
-        private TerminalWidth() {}
-
-        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
-        public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
-        }
-
-        /**
-         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
-         * with backslashes, so it can still be copied.
-         *
-         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
-         * row is returned unchanged for the caller to truncate.
-         */
-        public static String wrap(String line, int width) {
-            if (length(line) <= width) {
-                return line;
-            }
-
-            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
-            if (leadingCells.lookingAt()) {
-                int cellStart = leadingCells.end();
-                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
-                        ? line
-                        : wrapFrom(line, cellStart, cellStart, width);
-            }
-
-            int textStart = line.length() - line.stripLeading().length();
-            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
-        }
-
-        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        static String wrapFrom(String line, int start, int indentColumns, int width) {
-            String text = line.substring(start);
-            String continuation = text.startsWith("$ ") ? " \\" : "";
-
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
-                } else {
-                    current.append(' ').append(word);
-                }
-            }
-            return wrapped.append(current).toString();
-        }
-
-        /** Returns the fallback if the terminal doesn't report its size. */
-        static Size readSize(Size fallback) {
-            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                int rows = output.nextInt();
-                int columns = output.nextInt();
-                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
-            } catch (IOException | NoSuchElementException e) {
-                return fallback;
-            }
-        }
-
-        private static int length(String text) {
-            return text.codePointCount(0, text.length());
-        }
-    }
-    // ---- End of what is common. ----
-
-    // ---- Common to the steps that ask for nodes. Edit in scripts/lib/core/cli. ----
-
-    /** Lists the brokers of a cluster. */
-    public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
-        }
-    }
-    // ---- End of ClusterNodes. ----
-
-    // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
     /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
@@ -1915,5 +1357,229 @@ public class CreateTopic implements Callable<Integer> {
             return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
         }
     }
-    // ---- End of Numbers. ----
+
+    /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
+    @Command(
+            mixinStandardHelpOptions = true,
+            version = "kraft-lab " + Output.VERSION,
+            sortOptions = false,
+            abbreviateSynopsis = true,
+            headerHeading = "Examples:%n",
+            synopsisHeading = "%nUsage: ",
+            parameterListHeading = "%nArguments:%n",
+            optionListHeading = "%nOptions:%n")
+    public static class Output {
+        public static final String VERSION = "0.2.0";
+        public static final PrintWriter STDOUT = new PrintWriter(System.out, true, UTF_8);
+        public static final PrintWriter STDERR = new PrintWriter(System.err, true, UTF_8);
+
+        static final int PIPE = 0010000;
+        static final int SOCKET = 0140000;
+        private static final int FILE_TYPE_MASK = 0170000;
+        private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
+        public boolean json;
+
+        @Option(names = "--events", paramLabel = "FILE", description = "Append the events to this JSON Lines file.")
+        public File events;
+
+        @Option(
+                names = {"-v", "--verbose"},
+                description = "Show stack traces and the Kafka client's log messages.")
+        public boolean verbose;
+
+        @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
+        public CommandLine.Model.CommandSpec spec;
+
+        public PrintWriter out;
+        public PrintWriter err;
+
+        /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
+        public Executor writer = Runnable::run;
+
+        /** Prints a line of the result, unless the user asked for JSON. */
+        public void print(String line) {
+            if (!json) {
+                out.println(printable(line));
+            }
+        }
+
+        /** Prints progress, a warning or an error. */
+        public void say(String format, Object... values) {
+            String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
+            err.println(Invocation.adaptCommands(printable(message)));
+        }
+
+        /** Writes an event, whose fields come from a record or a map. Null values are left out. */
+        public synchronized void emit(String type, Object fields) {
+            if (json || events != null) {
+                String time = timestamp(Instant.now());
+                writer.execute(() -> write(time, type, fields));
+            }
+        }
+
+        private void write(String time, String type, Object fields) {
+            try {
+                String object = Records.WRITER.asString(fields);
+                publish(printable(String.format(
+                        Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, object.substring("{".length()))));
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
+            }
+        }
+
+        /** Jackson is loaded only if there is an event to write. */
+        private interface Records {
+            JSON WRITER = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+        }
+
+        public void publish(String event) throws IOException {
+            if (json) {
+                out.println(event);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+            }
+        }
+
+        public static String timestamp(Instant time) {
+            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+        }
+
+        /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
+        public static String printable(Object value) {
+            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
+            return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
+        }
+
+        /** Returns the Unix file type of stdout, such as {@link #PIPE}, if the system reports it. */
+        static OptionalInt stdoutType() {
+            try {
+                return OptionalInt.of((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE_MASK);
+            } catch (IOException | UnsupportedOperationException e) {
+                return OptionalInt.empty();
+            }
+        }
+    }
+
+    /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
+    public static final class Runner {
+        public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+        private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+
+        public final CommandLine commandLine;
+        private final Output output;
+        private final ConnectionOptions connection;
+        private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+
+        public Runner(Object command, Output output, ConnectionOptions connection) {
+            this.output = output;
+            this.connection = connection;
+            commandLine = new CommandLine(command)
+                    .registerConverter(Duration.class, InputParser::parseDuration)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                    .setExecutionStrategy(this::execute)
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
+            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+        }
+
+        /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
+        public int run(PrintWriter out, PrintWriter err, String... args) {
+            output.out = out;
+            output.err = err;
+            Thread worker = Thread.currentThread();
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            Thread onCtrlC = new Thread(() -> {
+                worker.interrupt();
+                long timeoutMs = cleanupTimeout.get().toMillis();
+                finished.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS)
+                        .join();
+            });
+
+            Runtime.getRuntime().addShutdownHook(onCtrlC);
+            try {
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                if (isLost(out) && code == OK) {
+                    throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
+                }
+                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
+                return code == OK || onCtrlC.getState() == Thread.State.NEW ? code : INTERRUPTED;
+            } catch (Exit e) {
+                return explain(e);
+            } catch (OutOfMemoryError e) {
+                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
+                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
+            } finally {
+                err.flush();
+                if (onCtrlC.getState() == Thread.State.NEW) {
+                    Runtime.getRuntime().removeShutdownHook(onCtrlC);
+                }
+                finished.complete(null);
+            }
+        }
+
+        private int execute(CommandLine.ParseResult parsed) {
+            String logLevel = output.verbose ? "info" : "off";
+            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
+            return new CommandLine.RunLast().execute(parsed);
+        }
+
+        /** A failed write to a pipe or a socket only means that its reader has finished. */
+        private static boolean isLost(PrintWriter out) {
+            out.flush();
+            return out.checkError()
+                    && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
+        }
+
+        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
+        private int explainUsage(String message) {
+            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
+            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        }
+
+        private int explain(Exception problem) {
+            if (output.verbose) {
+                Utils.stackTrace(problem).lines().map(Output::printable).forEach(output.err::println);
+            }
+
+            Exit exit = Failures.toExit(problem, connection.clusterName());
+            output.say("%s", exit.getMessage());
+            if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
+                suggestLabAddresses(connection.bootstrapServer);
+            }
+
+            // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
+            String archive = System.getProperty("kl_archive");
+            if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
+                new File(archive + ".few").mkdir();
+            }
+            return exit.code;
+        }
+
+        /** Prints the user's command again, with addresses that work on this machine, and without its secrets. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String host = dockerAddresses.substring(0, dockerAddresses.indexOf(':'));
+            if (!new InetSocketAddress(host, 0).isUnresolved() || !LabCluster.isRunning()) {
+                return;
+            }
+
+            List<String> typed = commandLine.getParseResult().originalArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, LabCluster.addresses()));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", LabCluster.addresses()));
+            }
+            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
+
+            output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
+            output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+        }
+    }
 }

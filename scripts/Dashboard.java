@@ -78,7 +78,7 @@ public class Dashboard implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (inputs.isEmpty()) common.usable(common.client());
+        if (inputs.isEmpty()) common.clients().usableAddresses();
         Report report = report();
         List<ReportRun> runs =
                 inputs.isEmpty() ? List.of(new ReportRun("live")) : RunInputs.open(inputs, RunInputs.Reading.FOLLOWED);
@@ -92,7 +92,7 @@ public class Dashboard implements Callable<Integer> {
 
     private Report report() {
         Report report = new Report();
-        report.common.embed(report, common.err, event -> {});
+        report.common.configure(report, common.err, event -> {}, List.of());
         report.serve = true;
         report.port = port;
         report.common.json = common.json;
@@ -140,7 +140,7 @@ public class Dashboard implements Callable<Integer> {
     private void watchCluster(ReportRun run) throws Exception {
         WatchIsr watch = new WatchIsr();
         watch.common.embed(watch, nowhere(), run);
-        watch.common.connectTo(explicitAddress(), common.commandConfig);
+        watch.common.connectTo(explicitAddress(), common.options.commandConfig);
         watch.common.events = common.events;
         watch.interval = Duration.ofMillis(250);
         watch.watch(
@@ -156,7 +156,7 @@ public class Dashboard implements Callable<Integer> {
     private void watchNodes() throws Exception {
         Nodes nodes = new Nodes();
         nodes.common.embed(nodes, nowhere(), event -> {});
-        nodes.common.connectTo(explicitAddress(), common.commandConfig);
+        nodes.common.connectTo(explicitAddress(), common.options.commandConfig);
         nodes.runtimes.dataDir = home.dataDir;
         KillNode.NodeRuntime runtime = nodes.runtimes.choose();
         while (true) {
@@ -173,7 +173,7 @@ public class Dashboard implements Callable<Integer> {
 
     /** Unless the user chose the brokers, a script finds them itself, because the cluster may start later. */
     private String explicitAddress() {
-        return common.hasExplicitAddress() ? common.bootstrapServer : null;
+        return common.options.hasExplicitAddress() ? common.options.bootstrapServer : null;
     }
 
     private static PrintWriter nowhere() {

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LatencyFile;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TextFile;
@@ -210,7 +211,7 @@ public class MergeLatency implements Callable<Integer> {
         try {
             write(file, text.toByteArray());
         } catch (IOException e) {
-            throw new Cli.Exit(2, Cli.Common.notWritten("--percentiles " + file, e));
+            throw new Cli.Exit(2, Failures.notWritten("--percentiles " + file, e));
         }
     }
 

@@ -48,6 +48,8 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
@@ -171,16 +173,16 @@ public class Witness implements Callable<Integer> {
 
         // Fail early if the cluster is unreachable.
         Properties clientConfig = common.client();
-        common.usable(clientConfig);
+        common.clients().usableAddresses();
 
         // The script still has to read the log after Ctrl-C, so it needs more time than usual to shut down.
-        common.patience = common.timeout.multipliedBy(2);
+        common.patience = common.options.timeout.multipliedBy(2);
 
         reported.start(common);
         Path ledgerFile = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
         WitnessLedger witnessLedger = openLedger(ledgerFile);
         witnessLedger.guarantee = guarantee.value;
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), clientConfig);
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), clientConfig);
 
         int programExitCode;
         String emptyLedgerReason;
@@ -189,7 +191,7 @@ public class Witness implements Callable<Integer> {
             activeFaults = parsedFaults.stream().map(proxy::apply).toList();
             if (runsProgram) {
                 programExitCode = runProgram(proxy);
-                proxy.awaitClients(common.timeout);
+                proxy.awaitClients(common.options.timeout);
             } else {
                 awaitInterrupt(proxy, address.getHostString());
                 programExitCode = Cli.OK;
@@ -260,7 +262,7 @@ public class Witness implements Callable<Integer> {
             backUpIfUnfinished(file);
             return new WitnessLedger(file, common);
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, Cli.Common.notWritten("--ledger " + file, e));
+            throw new Cli.Exit(Cli.USAGE, Failures.notWritten("--ledger " + file, e));
         }
     }
 
@@ -286,7 +288,7 @@ public class Witness implements Callable<Integer> {
         try {
             witnessLedger.close();
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.FAILED, Cli.Common.notWritten("--ledger " + file, e));
+            throw new Cli.Exit(Cli.FAILED, Failures.notWritten("--ledger " + file, e));
         }
     }
 
@@ -311,7 +313,7 @@ public class Witness implements Callable<Integer> {
         } catch (InterruptedException e) {
             // In a terminal, Ctrl-C has usually stopped the program already.
             isProgramStopped = true;
-            return processes.stop(common.timeout) ? Cli.INTERRUPTED : program.waitFor();
+            return processes.stop(common.options.timeout) ? Cli.INTERRUPTED : program.waitFor();
         }
     }
 
@@ -354,7 +356,7 @@ public class Witness implements Callable<Integer> {
     private void awaitInterrupt(WitnessProxy proxy, String host) {
         common.say(
                 "Point your clients at %s:%d instead of %s. Press Ctrl-C to stop the proxy and run the checks.",
-                host, proxy.port(), common.bootstrapServer);
+                host, proxy.port(), common.options.bootstrapServer);
         try {
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
@@ -438,11 +440,11 @@ public class Witness implements Callable<Integer> {
     /** Returns the options that connect another script to the same cluster, each followed by a space. */
     private String connectionArguments() {
         String arguments = "";
-        if (!common.bootstrapServer.equals(Cli.Common.LAB_NODES)) {
-            arguments += "-b " + common.bootstrapServer + " ";
+        if (!common.options.bootstrapServer.equals(Cli.Common.LAB_NODES)) {
+            arguments += "-b " + common.options.bootstrapServer + " ";
         }
-        if (common.commandConfig != null) {
-            arguments += "--command-config " + shellQuote(common.commandConfig) + " ";
+        if (common.options.commandConfig != null) {
+            arguments += "--command-config " + shellQuote(common.options.commandConfig) + " ";
         }
         return arguments;
     }

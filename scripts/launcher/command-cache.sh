@@ -19,8 +19,9 @@ is_cacheable() {
   local argument=''
   [[ -n $kl_alias ]] || return 1
 
-  # crash-test reads such files itself, because the arguments of the user's application must stay as they are.
-  [[ $kl_alias != crash-test ]] || return 0
+  # The commands in scripts/ read such files themselves. JBang would misread a byte order mark, and would also expand
+  # the arguments of the application that crash-test runs.
+  [[ -z $kl_main_class ]] || return 0
   for argument in "$@"; do
     [[ $argument != @* ]] || return 1
   done
@@ -31,7 +32,7 @@ escape_argument_files() {
   local argument=''
   kl_jbang_arguments=()
   for argument in "$@"; do
-    [[ $kl_alias != crash-test || $argument != @?* ]] || argument=@$argument
+    [[ -z $kl_main_class || $argument != @?* ]] || argument=@$argument
     kl_jbang_arguments+=("$argument")
   done
 }

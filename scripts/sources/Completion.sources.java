@@ -378,10 +378,14 @@
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ClientHints.java
+//SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
+//SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/ExitCodes.java
+//SOURCES ../lib/core/cli/Failures.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/ImpactModel.java
@@ -390,6 +394,7 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
+//SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/MinIsrCap.java
@@ -398,9 +403,12 @@
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
+//SOURCES ../lib/core/cli/OptionGroups.java
+//SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/Runner.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/StatusArea.java

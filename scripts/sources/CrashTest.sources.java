@@ -1,5 +1,4 @@
 // Generated for scripts/CrashTest.java by './jbang format'. Do not edit.
-//SOURCES ../CreateTopic.java
 //SOURCES ../KillNode.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/outage/Division.java
@@ -189,10 +188,14 @@
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
+//SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/ExitCodes.java
+//SOURCES ../lib/core/cli/Failures.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
@@ -200,13 +203,17 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
+//SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
+//SOURCES ../lib/core/cli/OptionGroups.java
+//SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/Runner.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/StatusArea.java

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** The properties that the common block gives to clients. */
@@ -20,11 +22,10 @@ class ClientPropertiesTest {
     /** probe creates a client for each check, all at once. */
     @Test
     void clientsOfSeveralThreadsShareNoProperties() {
-        WatchIsr script = new WatchIsr();
-        script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("-b", "localhost:1"));
+        Cli.Common common = Connection.of("test", TestCluster.quiet(), event -> {}, List.of("-b", "localhost:1"));
         List<Integer> mixed = IntStream.range(0, 20_000)
                 .parallel()
-                .filter(i -> !hasOnlyItsOwn(client(script, i), i))
+                .filter(i -> !hasOnlyItsOwn(client(common, i), i))
                 .boxed()
                 .toList();
         assertEquals(List.of(), mixed, "clients that got another's properties");
@@ -71,11 +72,9 @@ class ClientPropertiesTest {
     void aPasswordIsReadAsItWasSaved(Charset charset, String password, @TempDir Path folder) throws Exception {
         Path file = folder.resolve("client.properties");
         Files.write(file, ("bootstrap.servers=localhost:1\nssl.key.password=" + password + "\n").getBytes(charset));
-        WatchIsr script = new WatchIsr();
         List<String> args = List.of("--command-config", "" + file);
-        script.common.configure(script, TestCluster.quiet(), event -> {}, args);
-        assertEquals(
-                password.replace("\\u00e9", "\u00e9"), script.common.client().getProperty("ssl.key.password"));
+        Cli.Common common = Connection.of("test", TestCluster.quiet(), event -> {}, args);
+        assertEquals(password.replace("\\u00e9", "\u00e9"), common.client().getProperty("ssl.key.password"));
     }
 
     /** It would be read as other letters, and only the login would fail. */
@@ -104,10 +103,9 @@ class ClientPropertiesTest {
     /** A lab's own cluster is not reached by the login of another. */
     @Test
     void aScriptThatAnotherCallsDoesNotReadTheVariable() {
-        WatchIsr script = new WatchIsr();
         List<String> args = List.of("-b", "localhost:1");
-        withVariable("/none", () -> script.common.configure(script, TestCluster.quiet(), event -> {}, args));
-        assertNull(script.common.commandConfig);
+        Cli.Common common = withVariable("/none", () -> Connection.of("test", TestCluster.quiet(), event -> {}, args));
+        assertNull(common.options.commandConfig);
     }
 
     @Test
@@ -117,8 +115,8 @@ class ClientPropertiesTest {
         assertTrue(run.err().startsWith("Using the cluster at localhost:1."), run.toString());
     }
 
-    private static Properties client(WatchIsr script, int i) {
-        return assertDoesNotThrow(() -> script.common.client("client.id", i, "of." + i, "it"));
+    private static Properties client(Cli.Common common, int i) {
+        return assertDoesNotThrow(() -> common.client("client.id", i, "of." + i, "it"));
     }
 
     private static boolean hasOnlyItsOwn(Properties properties, int i) {

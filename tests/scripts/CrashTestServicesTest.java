@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Output;
 import scripts.lib.crashtest.run.OutDirectory;
 import support.ChildArchive;
 import support.CrashTestOutcome;
@@ -97,7 +98,7 @@ class CrashTestServicesTest {
                     .get(0)
                     .toString()
                     .startsWith("Dropped "));
-            assertEquals(Cli.VERSION, run.verdict().text("kraftLabVersion"));
+            assertEquals(Output.VERSION, run.verdict().text("kraftLabVersion"));
             assertExplainsTheFailure(Files.readString(directory.resolve("results.xml")), run);
 
             new OutDirectory(run.out(), true, Set.of()).prepare();

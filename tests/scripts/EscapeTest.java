@@ -5,19 +5,24 @@ import static org.junit.jupiter.api.Assertions.*;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.lang.reflect.*;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.file.*;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ConnectionOptions;
+import scripts.lib.core.cli.Output;
+import scripts.lib.core.cli.Runner;
 import support.PlantedRun;
 import support.TestCluster;
 import toolkit.ContractTest;
@@ -48,45 +53,64 @@ class EscapeTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
     void whatIsSaidIsHarmless(ContractTest.Alias script) throws Exception {
-        Object instance = script.instance(), common = ContractTest.common(instance);
-        StringWriter err = new StringWriter();
-        ContractTest.method(common.getClass(), "commandLine")
-                .invoke(common, instance, TestCluster.quiet(), new PrintWriter(err, true));
-        Method say = ContractTest.method(common.getClass(), "say");
-        say.invoke(common, "Topic %s has %d partitions", new Object[] {HOSTILE, 8});
-        assertHarmless(err.toString());
-        assertTrue(
-                err.toString().contains("has 8 partitions")
-                        && err.toString().lines().count() == 1,
-                err.toString());
-        err.getBuffer().setLength(0);
-        Method explain = ContractTest.method(common.getClass(), "explain");
+        List<String> args = new ArrayList<>(script.arguments());
+        args.add("--json=" + HOSTILE);
+
+        ContractTest.Ended ended = ContractTest.run(script, args.toArray(String[]::new));
+
+        assertHarmless(ended.err());
+        assertTrue(ended.saysOneLine() && ended.err().contains("\\u001b[31m"), ended.err());
+    }
+
+    /** The standalone scripts have copies of the first output, and all other commands use the second. */
+    static List<Output> outputs() {
+        return List.of(new Output(), new Cli.Common());
+    }
+
+    private static TestCluster.Run runWith(Output output, Callable<Integer> command, String... args) {
+        CommandSpec spec = CommandSpec.wrapWithoutInspection(command).name("test");
+        spec.addMixin("output", CommandSpec.forAnnotatedObject(output));
+        output.spec = spec;
+        ConnectionOptions connection = new ConnectionOptions();
+        connection.bootstrapServer = "localhost:1";
+        return TestCluster.run(new Runner(spec, output, connection)::run, args);
+    }
+
+    @ParameterizedTest
+    @MethodSource("outputs")
+    void messagesAndFailuresAreHarmless(Output output) {
         for (Exception problem : List.of(
-                new KillNode.Exit(1, "No topic " + HOSTILE),
+                new Cli.Exit(1, "No topic " + HOSTILE),
                 new IllegalStateException(HOSTILE),
                 new org.apache.kafka.common.errors.InvalidTopicException(HOSTILE),
                 new org.apache.kafka.common.errors.SaslAuthenticationException(HOSTILE),
-                new org.apache.kafka.common.config.ConfigException(HOSTILE))) explain.invoke(common, problem);
-        assertHarmless(err.toString());
-        assertEquals(5, err.toString().lines().count(), err.toString());
+                new org.apache.kafka.common.config.ConfigException(HOSTILE))) {
+            TestCluster.Run run = runWith(output, () -> {
+                output.say("Topic %s has %d partitions", HOSTILE, 8);
+                throw problem;
+            });
+
+            assertHarmless(run.err());
+            assertTrue(run.err().contains("has 8 partitions"), run.err());
+            assertEquals(2, run.err().lines().count(), run.err());
+        }
     }
 
     /** An emoji, a character that is not shown, and half of one: the last two are escaped. */
     static final String BEYOND = "\ud83d\ude00 \udb40\udc67 \ud83d \ude00";
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("scripts")
-    void eventsKeepEachCharacter(ContractTest.Alias script, @TempDir Path folder) throws Exception {
-        Object instance = script.instance(), common = ContractTest.common(instance);
-        StringWriter out = new StringWriter();
+    @ParameterizedTest
+    @MethodSource("outputs")
+    void eventsKeepEachCharacter(Output output, @TempDir Path folder) throws Exception {
         Path events = folder.resolve("events.jsonl");
-        CommandLine line = (CommandLine) ContractTest.method(common.getClass(), "commandLine")
-                .invoke(common, instance, new PrintWriter(out, true), TestCluster.quiet());
-        line.getCommandSpec().findOption("--json").setValue(true);
-        line.getCommandSpec().findOption("--events").setValue(events.toFile());
-        Method emit = common.getClass().getMethod("emit", String.class, Map.class);
-        emit.invoke(common, "node", Map.of("name", BEYOND));
-        for (String json : List.of(out.toString(), Files.readString(events))) {
+        Callable<Integer> command = () -> {
+            output.emit("node", Map.of("name", BEYOND));
+            return Cli.OK;
+        };
+
+        TestCluster.Run run = runWith(output, command, "--json", "--events=" + events);
+
+        for (String json : List.of(run.exits(Cli.OK).out(), Files.readString(events))) {
             assertEquals(BEYOND, JSON.std.mapFrom(json).get("name"), json);
             assertTrue(json.contains("\ud83d\ude00 \\udb40\\udc67 \\ud83d \\ude00"), json);
         }

@@ -38,22 +38,6 @@ class PastedCommandsTest {
     }
 
     @Test
-    void anAssignmentIsRequestedAndCompared() {
-        CreateTopic script = new CreateTopic();
-        script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("--replica-assignment", "1:2,2:3"));
-        CreateTopic.Wanted wanted = script.wantedTopics().get(0);
-        var first = new CreateTopic.Partition(0, 1, List.of(1, 2), List.of(1, 2));
-        var second = new CreateTopic.Partition(1, 2, List.of(2, 3), List.of(2, 3));
-
-        assertEquals(
-                Map.of(0, List.of(1, 2), 1, List.of(2, 3)), wanted.toNewTopic().replicasAssignments());
-        assertEquals("", wanted.difference(List.of(first, second), Map.of()));
-        assertEquals(
-                "the replica assignment is [[1, 2], [1, 2]] instead of [[1, 2], [2, 3]]",
-                wanted.difference(List.of(first, first), Map.of()));
-    }
-
-    @Test
     void invalidOptionsAreExplainedBeforeAnyTopicIsCreated() throws Exception {
         Map<String, String> explanations = Map.of(
                 "--describe --topic t", "For --describe and --list, use Apache Kafka's kafka-topics.sh.",

@@ -32,6 +32,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests the check of transactions on the current Kafka version, which no longer tears them without help. */
@@ -111,7 +112,7 @@ class TransactionCheckTest {
     }
 
     private void witness(String transactionalId, Program program) throws Exception {
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
         try (WitnessLedger ledger = new WitnessLedger(ledgerFile, common)) {
             WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
             Map<String, Object> settings = Map.of(

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.lang.reflect.Proxy;
 import java.nio.file.*;
-import java.time.Duration;
 import java.util.*;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
@@ -74,10 +74,11 @@ class WatchTest {
                         boolean isLost = answer instanceof CreateTopicsResult && attempts.incrementAndGet() == 1;
                         return isLost ? withoutAnswer((CreateTopicsResult) answer) : answer;
                     });
-            var wanted = new CreateTopic.Wanted("unanswered", 1, (short) 1, Map.of());
-            CreateTopic.Layout layout = CreateTopic.create(forgetful, wanted, false, Duration.ofSeconds(30));
-            assertEquals(List.of(2, false), List.of(attempts.get(), layout.created()));
-            assertTrue(layout.sentence().startsWith("Topic unanswered is ready. "), "nobody is said to have made it");
+            var layout = new CreateTopic.Layout(Optional.of(1), Optional.of((short) 1), List.of(), Map.of());
+            var settings = new CreateTopic.Settings(List.of("unanswered"), layout, false, TestCluster.PATIENCE);
+            var ready = new CreateTopic.Creator(forgetful, "PLAINTEXT", settings, topic -> {}).create();
+            assertEquals(2, attempts.get());
+            assertEquals(CreateTopic.Origin.UNKNOWN, ready.get(0).origin());
             TestCluster.deleteTopics(List.of("unanswered"));
         }
     }

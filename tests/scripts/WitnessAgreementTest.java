@@ -21,6 +21,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy and resilient-producer record the same acknowledgements, even if nodes are killed. */
@@ -72,7 +73,7 @@ class WitnessAgreementTest {
 
     private static void produce(Path producerLedger, Path witnessLedger, boolean killsLeader) throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessLedger ledger = new WitnessLedger(witnessLedger, common);
                 WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {

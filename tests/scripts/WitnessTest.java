@@ -43,6 +43,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
 import support.ChildArchive;
 import support.TestCluster;
 
@@ -230,7 +231,7 @@ class WitnessTest {
 
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
         WitnessLedger ledger = new WitnessLedger(ledgerFile, common);
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
                 Producer<String, String> producer = newProducer(proxy.port(), acks)) {
@@ -309,7 +310,7 @@ class WitnessTest {
     void disconnectsAClientThatUsesAnotherProtocol() throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
         WitnessLedger ledger = new WitnessLedger(directory.resolve("rubbish"), common);
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
                 Producer<String, String> producer = newProducer(proxy.port(), "all")) {

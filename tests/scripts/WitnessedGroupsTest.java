@@ -36,6 +36,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy finds skipped records, and reports no false positives, when a group is disrupted. */
@@ -59,7 +60,7 @@ class WitnessedGroupsTest {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
         Path ledgerFile = Files.createTempFile(directory, "ledger", "");
         WitnessLedger ledger = new WitnessLedger(ledgerFile, common);
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
             workload.run("localhost:" + proxy.port());

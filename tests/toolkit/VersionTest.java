@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Output;
 import support.Repository;
 
 /** Checks the files that must follow {@link Cli#VERSION}. */
@@ -13,6 +14,6 @@ class VersionTest {
     @ParameterizedTest
     @CsvSource({"docs/upgrading.md, '## '", "examples/spring-boot-service/pom.xml, <kraft-lab.version>"})
     void namesThisVersion(String file, String prefix) throws Exception {
-        assertTrue(Files.readString(Repository.ROOT.resolve(file)).contains(prefix + Cli.VERSION));
+        assertTrue(Files.readString(Repository.ROOT.resolve(file)).contains(prefix + Output.VERSION));
     }
 }

@@ -57,11 +57,11 @@ public final class LiveCluster {
 
     /** Polls the state of the voters, and returns when the quorum is lost. */
     public void watchVoters(Admin admin) throws Exception {
-        Optional<QuorumInfo> quorum = FindController.followedQuorum(admin, QUORUM_TIMEOUT);
+        Optional<QuorumInfo> quorum = FindController.Finder.describeQuorum(admin, QUORUM_TIMEOUT.toMillis());
         while (quorum.isPresent()) {
             view.voters(quorum.get());
             Thread.sleep(QUORUM_POLL_INTERVAL_MS);
-            quorum = FindController.followedQuorum(admin, QUORUM_TIMEOUT);
+            quorum = FindController.Finder.describeQuorum(admin, QUORUM_TIMEOUT.toMillis());
         }
     }
 }

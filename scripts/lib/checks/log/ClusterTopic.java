@@ -22,7 +22,7 @@ final class ClusterTopic implements TopicSource {
         this.common = common;
         this.admin = admin;
         this.query = new TopicQuery(admin, name, expectedId);
-        this.logEnds = new LogEnds(admin, query, common.timeout, common.protocol());
+        this.logEnds = new LogEnds(admin, query, common.options.timeout, common.protocol());
     }
 
     @Override

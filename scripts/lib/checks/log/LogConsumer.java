@@ -10,6 +10,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Deserializer;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Terminal;
 
 /** Reads one view of a log with a consumer that has no group, and leaves nothing behind on the cluster. */
@@ -61,8 +62,8 @@ final class LogConsumer {
     }
 
     void read(Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) throws Exception {
-        try (var consumer = Cli.Common.create(
-                p -> new KafkaConsumer<>(p, new ByteArrayDeserializer(), new Values()), properties())) {
+        try (var consumer =
+                Clients.create(p -> new KafkaConsumer<>(p, new ByteArrayDeserializer(), new Values()), properties())) {
             consumer.assign(ends.keySet());
             ends.forEach((p, end) -> {
                 long start = Math.max(starts.get(p), Math.min(end, log.startOf(p.partition())));
@@ -132,7 +133,7 @@ final class LogConsumer {
                     .toList();
             consumer.pause(done);
             targets.keySet().removeAll(done);
-            if (targets.isEmpty() || System.nanoTime() - moved > common.timeout.toNanos()) return;
+            if (targets.isEmpty() || System.nanoTime() - moved > common.options.timeout.toNanos()) return;
             logEnds.lookOnce(targets.keySet(), moved);
             try {
                 accept(consumer.poll(Duration.ofMillis(200)));
@@ -172,7 +173,7 @@ final class LogConsumer {
      * read without reading records twice.
      */
     private void outOfRange(KafkaConsumer<byte[], Long> consumer, Map<TopicPartition, Long> positions) {
-        consumer.beginningOffsets(positions.keySet(), common.timeout).forEach((p, start) -> {
+        consumer.beginningOffsets(positions.keySet(), common.options.timeout).forEach((p, start) -> {
             if (start > positions.get(p)) {
                 log.expired(p.partition(), positions.get(p), start);
                 goTo(consumer, p, start);

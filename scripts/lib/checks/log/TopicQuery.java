@@ -42,7 +42,7 @@ public final class TopicQuery {
             if (!unknown.isEmpty()) {
                 throw new Cli.Exit(
                         Cli.INCOMPLETE,
-                        "The cluster at " + common.bootstrapServer + " has no topic named "
+                        "The cluster at " + common.options.bootstrapServer + " has no topic named "
                                 + Cli.printable(String.join(" or ", unknown))
                                 + ", so nothing could be checked. Specify existing topics with --topic.");
             }
@@ -72,7 +72,7 @@ public final class TopicQuery {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof InvalidTopicException
                     || e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw nothingToCheck("does not exist at " + common.bootstrapServer);
+                throw nothingToCheck("does not exist at " + common.options.bootstrapServer);
             }
             throw e;
         }

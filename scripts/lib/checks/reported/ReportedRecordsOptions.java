@@ -101,7 +101,7 @@ public final class ReportedRecordsOptions {
 
     /** Reads the remaining output after the program has exited. */
     public void finish(Cli.Common common) throws InterruptedException {
-        follower.finish(common.timeout.toMillis());
+        follower.finish(common.options.timeout.toMillis());
     }
 
     public boolean hasReportedStoredRecords() {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
@@ -84,7 +85,7 @@ public final class MemberLedger implements Closeable {
             out.write(line.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             takeBack(file, length);
-            throw new Cli.Exit(1, Cli.Common.notWritten("--ledger " + file, e));
+            throw new Cli.Exit(1, Failures.notWritten("--ledger " + file, e));
         }
     }
 
@@ -215,7 +216,7 @@ public final class MemberLedger implements Closeable {
         try {
             file.append(lines.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) { // what was noted is kept: the end of the member tries again
-            throw new Cli.Exit(1, Cli.Common.notWritten(name, e));
+            throw new Cli.Exit(1, Failures.notWritten(name, e));
         }
         lines.setLength(0);
     }

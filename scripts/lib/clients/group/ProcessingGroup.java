@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Failures;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.EventWriter;
@@ -190,7 +191,7 @@ public final class ProcessingGroup {
         try {
             MemberLedger.begin(options.ledgerFile, head);
         } catch (IOException e) {
-            throw new Cli.Exit(2, Cli.Common.notWritten("--ledger " + options.ledgerFile, e));
+            throw new Cli.Exit(2, Failures.notWritten("--ledger " + options.ledgerFile, e));
         }
     }
 
@@ -253,7 +254,8 @@ public final class ProcessingGroup {
     }
 
     private RunningMember startProcess(String id) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("--member", id, "--json", "-b", common.bootstrapServer));
+        List<String> arguments =
+                new ArrayList<>(List.of("--member", id, "--json", "-b", common.options.bootstrapServer));
         add(arguments, "--topic", options.topic);
         add(arguments, "--group", options.group);
         add(arguments, "--mode", options.mode);
@@ -262,7 +264,7 @@ public final class ProcessingGroup {
         add(arguments, "--output-topic", options.outputTopic);
         add(arguments, "--work", options.work.toMillis() + "ms");
         add(arguments, "--ledger", options.ledgerFile);
-        add(arguments, "--command-config", common.commandConfig);
+        add(arguments, "--command-config", common.options.commandConfig);
         options.commandProperties.forEach(pair -> add(arguments, "--command-property", pair));
         return new MemberProcess(id, arguments, this::relay, this::memberFailed);
     }

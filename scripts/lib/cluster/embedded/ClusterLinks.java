@@ -173,7 +173,7 @@ public final class ClusterLinks {
     }
 
     private void awaitApplied(String rulesText, Cli.Common common) throws Exception {
-        long deadlineNanos = System.nanoTime() + common.timeout.toNanos();
+        long deadlineNanos = System.nanoTime() + common.options.timeout.toNanos();
         while (!Files.exists(appliedFile) || !OperatingSystem.read(appliedFile).equals(rulesText)) {
             if (System.nanoTime() > deadlineNanos) {
                 throw new Cli.Exit(

@@ -257,7 +257,7 @@ public final class EmbeddedCluster {
 
     private Duration limit() {
         ParseResult parsed = common.spec.commandLine().getParseResult();
-        return parsed.hasMatchedOption("--timeout") ? common.timeout : Duration.ofMinutes(2);
+        return parsed.hasMatchedOption("--timeout") ? common.options.timeout : Duration.ofMinutes(2);
     }
 
     // ---- down ----

@@ -288,7 +288,7 @@ public final class LocalCluster {
     public void connect(Cli.Common common) {
         boolean isTyped = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
         Path own = clientProperties();
-        common.useOnly(shape.bootstrap(), own != null || !isTyped ? own : common.commandConfig);
+        common.useOnly(shape.bootstrap(), own != null || !isTyped ? own : common.options.commandConfig);
     }
 
     /** Returns a client of its administrator. */

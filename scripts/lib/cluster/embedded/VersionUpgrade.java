@@ -75,7 +75,7 @@ final class VersionUpgrade {
     /** Raises the feature levels to those of the current version. There is no way back. */
     void upgradeFeatures() throws Exception {
         requireAllRunning();
-        try (Admin admin = cluster.admin(common, common.timeout)) {
+        try (Admin admin = cluster.admin(common, common.options.timeout)) {
             FeatureMetadata features =
                     admin.describeFeatures().featureMetadata().get();
             Map<String, FeatureUpdate> updates = new TreeMap<>();

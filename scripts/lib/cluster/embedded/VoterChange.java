@@ -94,7 +94,7 @@ final class VoterChange {
     }
 
     private Admin admin() throws IOException {
-        return cluster.admin(common, common.timeout);
+        return cluster.admin(common, common.options.timeout);
     }
 
     private static QuorumInfo quorum(Admin admin) throws Exception {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Time;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.NetworkClients;
 
@@ -83,8 +83,7 @@ final class BrokerProbe {
     /** Returns the cluster ID that the broker reports, or an empty string if it reports none. */
     String requestClusterId(Node broker) throws IOException, InterruptedException {
         Node node = new Node(0, broker.host(), broker.port());
-        try (NetworkClient client =
-                Cli.Common.create(p -> NetworkClients.create(p, CLIENT_ID, timeoutMs), properties)) {
+        try (NetworkClient client = Clients.create(p -> NetworkClients.create(p, CLIENT_ID, timeoutMs), properties)) {
             long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
             while (!client.ready(node, Time.SYSTEM.milliseconds())) {
                 poll(client, node, deadlineNanos);

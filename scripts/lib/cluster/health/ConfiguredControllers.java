@@ -11,7 +11,6 @@ import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Endpoint;
 
@@ -33,7 +32,7 @@ final class ConfiguredControllers {
 
     /** Describes the lost quorum and its unresponsive controllers. The result is empty if no addresses are known. */
     Optional<String> describeLoss() throws InterruptedException {
-        List<Node> controllers = fetchAddresses().map(Cli.Common::nodes).orElse(List.of());
+        List<Node> controllers = fetchAddresses().map(Endpoint::parse).orElse(List.of());
         if (controllers.isEmpty()) {
             return Optional.empty();
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Endpoint;
 
 /**
@@ -34,11 +35,11 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
 
     /** @throws Cli.Exit if no broker responds within {@code --timeout} */
     static HealthConnection open(Cli.Common common, ExecutorService executor) throws InterruptedException {
-        String addresses = common.usable(common.client(), Endpoint.MUTE);
-        BrokerProbe probe = new BrokerProbe(common.client(), toMillis(common.timeout));
+        String addresses = common.clients().usableAddresses(Endpoint.SILENT);
+        BrokerProbe probe = new BrokerProbe(common.client(), toMillis(common.options.timeout));
 
         List<Callable<Duration>> attempts = new ArrayList<>();
-        for (Node node : Cli.Common.nodes(addresses)) {
+        for (Node node : Endpoint.parse(addresses)) {
             attempts.add(() -> {
                 long startNanos = System.nanoTime();
                 probe.requestClusterId(node);
@@ -49,13 +50,15 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
         try {
             return new HealthConnection(common, addresses, executor.invokeAny(attempts));
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException ? common.exit(e) : common.unreachable(Endpoint.MUTE);
+            throw e.getCause() instanceof RuntimeException
+                    ? common.exit(e)
+                    : common.unreachable(Endpoint.SILENT.problem());
         }
     }
 
     /** Returns how long one node may take to respond. */
     int requestTimeoutMs() {
-        int shareMs = toMillis(common.timeout.dividedBy(REQUESTS_PER_TIMEOUT));
+        int shareMs = toMillis(common.options.timeout.dividedBy(REQUESTS_PER_TIMEOUT));
         int measuredMs = toMillis(firstResponse.multipliedBy(SLOWDOWN_TOLERATED));
         return limit(Math.max(toMillis(MIN_REQUEST_TIMEOUT), Math.max(shareMs, measuredMs)));
     }
@@ -67,12 +70,12 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
 
     /** Returns {@code --timeout}, which limits a request together with its retries. */
     int totalTimeoutMs() {
-        return toMillis(common.timeout);
+        return toMillis(common.options.timeout);
     }
 
     /** Returns how long to watch a quorum that keeps electing new leaders. An undisturbed observation ends sooner. */
     Duration observationLimit() {
-        return Collections.max(List.of(common.timeout, MIN_OBSERVATION_LIMIT));
+        return Collections.max(List.of(common.options.timeout, MIN_OBSERVATION_LIMIT));
     }
 
     BrokerProbe probe() {
@@ -94,7 +97,7 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
                 RECONNECT_BACKOFF_MS,
                 "reconnect.backoff.max.ms",
                 RECONNECT_BACKOFF_MS);
-        return Cli.Common.create(Admin::create, properties);
+        return Clients.create(Admin::create, properties);
     }
 
     private int limit(long timeoutMs) {

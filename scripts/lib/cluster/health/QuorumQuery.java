@@ -2,7 +2,6 @@ package scripts.lib.cluster.health;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +14,8 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.Voters;
 
@@ -130,7 +131,7 @@ final class QuorumQuery implements AutoCloseable {
 
     /** The result is empty unless a majority of the voters follows the leader. */
     private Optional<QuorumSample> sample(int timeoutMs) throws InterruptedException {
-        Optional<QuorumInfo> response = FindController.followedQuorum(admin, Duration.ofMillis(timeoutMs));
+        Optional<QuorumInfo> response = FindController.Finder.describeQuorum(admin, timeoutMs);
         if (response.isPresent()) {
             latest = response;
         }
@@ -139,29 +140,23 @@ final class QuorumQuery implements AutoCloseable {
 
     /** Runs find-controller, which also tries the other nodes and reports the voters that don't respond. */
     private QuorumHealth runFindController() throws Exception {
-        Cli.Common common = connection.common();
+
         long connectionsMs =
                 FIND_CONTROLLER_CONNECTIONS * connection.firstResponse().toMillis();
         long timeoutMs = Math.min(Math.max(connection.requestTimeoutMs(), connectionsMs), connection.totalTimeoutMs());
 
-        List<Map<String, Object>> events = new ArrayList<>();
-        FindController script = new FindController();
-        script.common.embed(script, common.err, events::add);
-        script.common.connectTo(common.bootstrapServer, common.commandConfig);
-        script.common.timeout = Duration.ofMillis(timeoutMs);
-        script.probeTimeoutMs = Math.max(script.probeTimeoutMs, connection.requestTimeoutMs() / PROBES_PER_REQUEST);
+        int probeMs =
+                Math.max(FindController.Finder.PROBE_TIMEOUT_MS, connection.requestTimeoutMs() / PROBES_PER_REQUEST);
+        Clients own = connection.common().clients();
+        var clients = new FindController.Clients(own.properties(), Duration.ofMillis(timeoutMs), own.clusterName());
+        var finder = new FindController.Finder(clients, probeMs, new FindController.Listener() {});
 
-        try {
-            Standalone.call(script::call);
-        } catch (Cli.Exit exit) {
-            if (exit.code != Cli.NO_CONTROLLER) {
-                throw exit;
-            }
-            return lostQuorum(events, script.controllers, exit.getMessage());
+        FindController.Result result = Standalone.call(finder::find);
+        if (result instanceof FindController.Elected elected) {
+            latest = Optional.of(elected.quorum());
+            return fromOneSample(elected.quorum());
         }
-
-        latest = script.found;
-        return latest.map(QuorumQuery::fromOneSample).orElse(QuorumHealth.UNKNOWN);
+        return lostQuorum((FindController.NoController) result);
     }
 
     private static QuorumHealth fromOneSample(QuorumInfo quorum) {
@@ -169,32 +164,21 @@ final class QuorumQuery implements AutoCloseable {
         return new QuorumHealth(quorum.leaderId(), voters, List.copyOf(Voters.followers(quorum)), List.of(), "");
     }
 
-    /** Builds the result from the events and the error message of find-controller. */
-    private QuorumHealth lostQuorum(List<Map<String, Object>> events, List<Node> controllers, String error)
-            throws InterruptedException {
-        List<Integer> responsive = collectIds(events, "answering");
-        List<Integer> voters = new ArrayList<>(responsive);
-        voters.addAll(collectIds(events, "silent"));
-        Collections.sort(voters);
+    private QuorumHealth lostQuorum(FindController.NoController none) throws InterruptedException {
+        List<Integer> responsive = ClusterNodes.ids(none.responding());
+        List<Integer> voters =
+                none.controllers().stream().map(Node::id).sorted().toList();
 
-        String message = error.replaceFirst("\\.$", "");
+        String message = FindController.explain(none).replaceFirst("\\.$", "");
         if (voters.isEmpty()) {
             message =
                     new ConfiguredControllers(admin, connection).describeLoss().orElse(message);
         }
 
         Map<Integer, BrokerProbe.Response> controllerPorts = new TreeMap<>();
-        for (Node controller : controllers) {
+        for (Node controller : none.controllers()) {
             controllerPorts.put(controller.id(), connection.probe().connect(controller));
         }
         return QuorumHealth.lost(voters, responsive, controllerPorts, message);
-    }
-
-    private static List<Integer> collectIds(List<Map<String, Object>> events, String field) {
-        return events.stream()
-                .filter(event -> event.get(field) != null)
-                .flatMap(event -> ((List<?>) event.get(field)).stream())
-                .map(Integer.class::cast)
-                .toList();
     }
 }

@@ -56,7 +56,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         this.common = common;
         this.topics = topics;
         this.internal = internal;
-        isUnread = BrokenPipeDetector.monitor(common.out, common.json)::isBroken;
+        isUnread = new BrokenPipeDetector(common.out, common.json)::isBroken;
     }
 
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */

@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 
 /**
  * Checks everything that clients ask of a cluster, in parallel and each with a timeout.
@@ -85,7 +86,7 @@ public class Probe {
      * @throws Cli.Exit of code 10 when the cluster does not even describe itself
      */
     public List<ProbeAnswer> run() throws Exception {
-        clients = new ProbeClients(common, common.usable(common.client()), checkTimeout, this::admin);
+        clients = new ProbeClients(common, common.clients().usableAddresses(), checkTimeout, this::admin);
         metadata = new ProbeMetadata(checkTimeout, common.protocol());
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
@@ -111,7 +112,7 @@ public class Probe {
 
     /** Returns the client for one question. */
     protected Admin admin(Properties properties) {
-        return Cli.Common.create(Admin::create, properties);
+        return Clients.create(Admin::create, properties);
     }
 
     /** Throws an Exit if no controller was active. */
@@ -142,7 +143,7 @@ public class Probe {
 
     private void requireDescribed(ProbeAnswer answer) throws IOException {
         if (answer.isOk()) return;
-        common.usable(common.client());
+        common.clients().usableAddresses();
         throw common.unreachable(
                 answer.failedWith("AuthenticationException")
                         ? answer.detail()

@@ -202,7 +202,7 @@ public class ClusterWatch {
 
     private boolean isReachable() {
         try {
-            return !cluster.common.usable(cluster.common.client()).isEmpty();
+            return !cluster.common.clients().usableAddresses().isEmpty();
         } catch (Cli.Exit unreachable) {
             return false;
         }

@@ -73,7 +73,7 @@ public class ContainerCluster extends ExperimentCluster {
     @Override
     public void up(Consumer<String> report) throws Exception {
         long began = System.nanoTime();
-        common.useOnly(Cli.Common.LAB_NODES, common.commandConfig);
+        common.useOnly(Cli.Common.LAB_NODES, common.options.commandConfig);
         unpack();
         List<KillNode.Target> before = KillNode.containers();
         found = before.stream().anyMatch(n -> !n.state().equals("down"));

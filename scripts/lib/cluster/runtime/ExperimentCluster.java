@@ -14,7 +14,6 @@ import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
@@ -174,7 +173,7 @@ public abstract class ExperimentCluster {
 
     /** Returns the brokers of a cluster that the experiment has started itself. */
     protected Set<Integer> startedBrokers(Admin admin) throws ExecutionException, InterruptedException {
-        return registeredBrokers(admin, common.timeout);
+        return registeredBrokers(admin, common.options.timeout);
     }
 
     /** Right after the start, the broker that responds may not know yet that the others have been unfenced. */
@@ -252,7 +251,7 @@ public abstract class ExperimentCluster {
     /** Returns what other packages need to reach the cluster. @param command the source that their events name */
     public Cli.Common connection(String command, PrintWriter err, Consumer<Map<String, Object>> listener) {
         Cli.Common connection = Connection.of(command, err, listener);
-        connection.connectTo(common.bootstrapServer, common.commandConfig);
+        connection.connectTo(common.options.bootstrapServer, common.options.commandConfig);
         return connection;
     }
 
@@ -265,7 +264,7 @@ public abstract class ExperimentCluster {
     public KillNode killNode(List<String> targets) {
         KillNode script = new KillNode();
         script.common.embed(script, err(), common.listener);
-        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
         selectRuntime(script.runtimes);
         script.targets = targets;
         return script;
@@ -275,17 +274,8 @@ public abstract class ExperimentCluster {
     public WatchIsr watchIsr(Collection<String> topics, Consumer<Map<String, Object>> listener) {
         WatchIsr script = new WatchIsr();
         script.common.embed(script, quiet(), listener);
-        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
         script.topics = new TreeSet<>(topics);
-        return script;
-    }
-
-    /** Returns a create-topic for these topics. */
-    public CreateTopic createTopic(List<String> topics, PrintWriter err, Consumer<Map<String, Object>> listener) {
-        CreateTopic script = new CreateTopic();
-        script.common.embed(script, err, listener);
-        script.common.connectTo(common.bootstrapServer, common.commandConfig);
-        script.topics = new ArrayList<>(topics);
         return script;
     }
 

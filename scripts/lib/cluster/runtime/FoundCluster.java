@@ -25,9 +25,9 @@ public final class FoundCluster extends ExperimentCluster {
         try (Admin admin = common.admin()) {
             DescribeClusterResult cluster = admin.describeCluster();
             String id = cluster.clusterId().get();
-            common.say("%s", words.text("external.breaks", common.spec.name(), common.bootstrapServer, id));
-            common.bootstrapServer =
-                    withAll(common.bootstrapServer, cluster.nodes().get());
+            common.say("%s", words.text("external.breaks", common.spec.name(), common.options.bootstrapServer, id));
+            common.options.bootstrapServer =
+                    withAll(common.options.bootstrapServer, cluster.nodes().get());
         }
         if (isTerminal) {
             common.say("%s", words.text("external.time", TIME_TO_STOP_MS / 1000));
@@ -45,7 +45,7 @@ public final class FoundCluster extends ExperimentCluster {
 
     @Override
     public String command() {
-        return words.text("external.command", common.bootstrapServer);
+        return words.text("external.command", common.options.bootstrapServer);
     }
 
     @Override

@@ -56,15 +56,15 @@ public final class ClientHints {
 
     /** Returns which brokers do not answer: a client only says that it got no acknowledgement in time. */
     static String silent(Cli.Common common) {
-        List<Node> nodes = Cli.Common.nodes(common.bootstrapServer);
+        List<Node> nodes = Endpoint.parse(common.options.bootstrapServer);
         try (Admin admin = common.admin("default.api.timeout.ms", 3000, "request.timeout.ms", 3000)) {
             nodes.addAll(admin.describeCluster().nodes().get()); // at the addresses that they advertise
         } catch (Exception e) {
             // what is known of the bootstrap addresses has to do
         }
         String protocol = common.protocol().endsWith("SSL") ? common.protocol() : Endpoint.ANY;
-        Map<String, String> found = Endpoint.obstacles(nodes, 1000, protocol);
-        found.remove("");
+        var found = Endpoint.probeAll(nodes, 1000, protocol);
+        found.remove(Endpoint.USABLE);
         String silent = String.join(",", found.values());
         return silent.isEmpty()
                 ? "Run './jbang watch-isr' to see which partitions are affected."

@@ -2,13 +2,16 @@
 
 package scripts.lib.core.cli;
 
+import static java.util.stream.Collectors.*;
+
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Lists the brokers of a cluster. */
+/** Lists the brokers of a cluster, and reads their settings. */
 public final class ClusterNodes {
     /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
     public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
@@ -22,6 +25,23 @@ public final class ClusterNodes {
             // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
             return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
         }
+    }
+
+    /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
+    public static Map<String, String> settings(Admin admin, Node broker, int timeoutMs) throws InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+        var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+        try {
+            return response.all().get().get(resource).entries().stream()
+                    .filter(entry -> entry.value() != null)
+                    .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+        } catch (ExecutionException e) {
+            return Map.of();
+        }
+    }
+
+    public static List<Integer> ids(Collection<Node> nodes) {
+        return nodes.stream().map(Node::id).toList();
     }
 
     private static List<Node> describe(Admin admin, DescribeClusterOptions options)

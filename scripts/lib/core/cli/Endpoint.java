@@ -1,30 +1,37 @@
 package scripts.lib.core.cli;
 
-import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.stream.Collectors.*;
+import static scripts.lib.core.cli.ExitCodes.*;
 
 import java.io.*;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.security.NoSuchAlgorithmException;
 import java.util.*;
-import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
+import java.util.concurrent.*;
+import java.util.function.*;
+import javax.net.ssl.*;
+import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
 
-/** Finds out why a client cannot use a node: clients do not say that, they only time out. */
+/** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
 public final class Endpoint {
-    static final String CONTROLLER = "the port belongs to a controller. Specify a broker's port instead";
-    public static final String MUTE = "there is no response. Run './jbang find-controller' to see which nodes are down";
-    static final String NOBODY = "nothing is listening there. Start a cluster with './jbang cluster up', or"
-            + " specify your own with --bootstrap-server";
-    static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
+    public record State(String problem) {}
+
+    public static final State USABLE = new State("");
+    public static final State CONTROLLER =
+            new State("the port belongs to a controller. Specify a broker's port instead");
+    public static final State SILENT =
+            new State("there is no response. Run './jbang find-controller' to see which nodes are down");
+    public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
+            + " './jbang cluster up', or specify your own with --bootstrap-server");
+
+    /** In place of a security.protocol, this asks only whether Kafka responds. */
+    public static final String ANY = "any";
 
     /** The first version of the DescribeCluster request that can include fenced brokers. */
     private static final short LISTS_FENCED_BROKERS = 2;
@@ -35,18 +42,49 @@ public final class Endpoint {
     /** A broker may take this many times as long to respond as the bootstrap server did. */
     private static final int SLOWDOWN_TOLERATED = 4;
 
-    /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
-    public static boolean answers(String host, int port, int timeoutMs) {
-        return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+    /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
+    public static List<Node> parse(String addresses) {
+        List<Node> nodes = new ArrayList<>();
+        for (String address : addresses.strip().split("\\s*,\\s*")) {
+            Integer port = Utils.getPort(address);
+            if (port == null || port > 65_535) {
+                String advice = "Use HOST:PORT, as in localhost:9092.";
+                throw new Exit(USAGE, "'" + address + "' is not a broker address. " + advice);
+            }
+            nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
+        }
+        return nodes;
     }
 
-    /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
+    public static String address(Node node) {
+        return Utils.formatAddress(node.host(), node.port());
+    }
+
+    /** Returns true if Kafka responds on the port. A TLS proxy in front of it isn't recognized. */
+    public static boolean answers(String host, int port, int timeoutMs) {
+        return answers(host, port, timeoutMs, ANY);
+    }
+
     public static boolean answers(String host, int port, int timeoutMs, String protocol) {
-        return answersAs(new Node(-1, host, port), timeoutMs, protocol);
+        return responds(new Node(-1, host, port), timeoutMs, protocol);
+    }
+
+    /** Returns true if Kafka responds. A connection isn't enough, because a paused process accepts it. */
+    public static boolean responds(Node node, int timeoutMs, String protocol) {
+        try {
+            askVersions(node, timeoutMs, protocol);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            return e instanceof SSLException;
+        }
+    }
+
+    static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
+        return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
     }
 
     /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
-    public static boolean answersAs(Node node, int timeoutMs, String protocol) {
+    public static boolean respondsAs(Node node, int timeoutMs, String protocol) {
         try {
             return !isAnotherNode(node, timeoutMs, protocol);
         } catch (IOException | RuntimeException e) {
@@ -69,15 +107,9 @@ public final class Endpoint {
         try {
             // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-            Map<Integer, Node> brokers;
-            if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
-                var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
-                var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
-                brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
-            } else {
-                var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
-            }
+            boolean listsFenced = describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS;
+            var brokers =
+                    listsFenced ? registeredNodes(node, EndpointType.BROKER, timeoutMs) : liveBrokers(node, timeoutMs);
             return !brokers.isEmpty() && !brokers.containsKey(node.id());
         } catch (IOException | RuntimeException e) {
             // Kafka has responded once, and nothing proves that it is another node.
@@ -85,49 +117,69 @@ public final class Endpoint {
         }
     }
 
-    /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */
-    static Map<String, String> obstacles(Collection<Node> nodes, int timeoutMs, String protocol) {
-        Map<String, CompletableFuture<String>> why = new LinkedHashMap<>();
-        for (Node node : nodes)
-            why.computeIfAbsent(
-                    Utils.formatAddress(node.host(), node.port()),
-                    at -> supplyAsync(() -> obstacle(node, timeoutMs, protocol), task -> new Thread(task).start()));
-        return why.keySet().stream().collect(groupingBy(at -> why.get(at).join(), TreeMap::new, joining(",")));
+    /** Lists the controllers, or the brokers including the fenced ones. */
+    static Map<Integer, Node> registeredNodes(Node node, EndpointType type, int timeoutMs) throws IOException {
+        boolean isBroker = type == EndpointType.BROKER;
+        var data = new DescribeClusterRequestData().setEndpointType(type.id()).setIncludeFencedBrokers(isBroker);
+        var request = new DescribeClusterRequest.Builder(data).build(isBroker ? LISTS_FENCED_BROKERS : 1);
+        return ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
     }
 
-    /** Returns why a client of this security.protocol cannot use a node, or "". */
-    private static String obstacle(Node node, int timeoutMs, String protocol) {
-        boolean isPlain = protocol.equals("PLAINTEXT");
-        String hangUp = MUTE;
+    private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
+        var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+        return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+    }
+
+    /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
+    public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
+        Executor newThread = task -> new Thread(task).start();
+        Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+        for (Node node : nodes) {
+            Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
+            states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
+        }
+        Function<String, State> awaitState = address -> states.get(address).join();
+        return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
+    }
+
+    private static State probe(Node node, int timeoutMs, String protocol) {
+        State afterDisconnect = SILENT;
         try {
             long startNanos = System.nanoTime();
-            ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
             long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-            if (protocol.endsWith("SSL")) return "security.protocol requires TLS, but the listener doesn't use it";
-            if (!isPlain) return "";
-            if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
-            hangUp = "the broker requires authentication. Set security.protocol=SASL_PLAINTEXT in the"
-                    + " --command-config file";
-            var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-            Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
-            // Clients go on to the addresses that it names.
+            if (protocol.endsWith("SSL")) {
+                return new State("security.protocol requires TLS, but the listener doesn't use it");
+            } else if (!protocol.equals("PLAINTEXT")) {
+                return USABLE;
+            } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                return CONTROLLER;
+            }
+
+            // A client continues with the addresses in the metadata, so one of those must work too.
+            afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
+            List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
             int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-            if (brokers.isEmpty() || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
-            Node broker = brokers.iterator().next();
-            return "the cluster advertises the address " + broker.host() + ":" + broker.port()
-                    + ", which is unreachable. Check advertised.listeners on the brokers";
+            if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
+                return USABLE;
+            }
+            return new State("the cluster advertises the address " + address(brokers.get(0))
+                    + ", which is unreachable. Check advertised.listeners on the brokers");
         } catch (SSLException e) {
-            String advice = "Set security.protocol=SSL in the --command-config file";
-            return isPlain ? "the listener requires TLS. " + advice : "";
+            return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
         } catch (UnknownHostException e) {
-            return "the host name is unknown";
+            return new State("the host name is unknown");
         } catch (ConnectException | NoRouteToHostException e) {
-            return NOBODY;
+            return CLOSED;
         } catch (ProtocolException e) {
-            return "the server on that port isn't Kafka";
+            return new State("the server on that port isn't Kafka");
         } catch (IOException | RuntimeException e) {
-            return e instanceof SocketTimeoutException ? MUTE : hangUp;
+            return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
         }
+    }
+
+    private static State needsProtocol(String problem, String protocol) {
+        return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
     }
 
     /**
@@ -165,7 +217,7 @@ public final class Endpoint {
         }
     }
 
-    /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
+    /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
     static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
         ByteBuffer question = request.serializeWithHeader(header);
@@ -175,8 +227,10 @@ public final class Endpoint {
             out.write(question.array(), 0, question.remaining());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int size = in.readInt();
-            if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
-            if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
+            int firstByte = size >>> 24;
+            if (firstByte != 0) {
+                throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
+            }
             return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
         }
     }

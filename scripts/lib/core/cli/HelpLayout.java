@@ -40,7 +40,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
     static void install(CommandLine line) {
-        line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+
         line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
     }
 
@@ -102,7 +102,10 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         Map<Class<?>, String> titles = new HashMap<>();
         for (var option : command.options()) {
             String title = DEFAULT_GROUP;
-            if (option.usageHelp() || option.versionHelp()) {
+            Optional<String> mixinTitle = mixinTitle(command, option);
+            if (mixinTitle.isPresent()) {
+                title = mixinTitle.get();
+            } else if (option.usageHelp() || option.versionHelp()) {
                 title = COMMON_GROUP;
             } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
                 groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
@@ -117,6 +120,20 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         // The common options come last, wherever the command declares them.
         Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
         return rows;
+    }
+
+    /** The options that a command shares with a standalone script are grouped as in {@link OptionGroups}. */
+    private static Optional<String> mixinTitle(
+            CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
+        for (var mixin : command.mixins().entrySet()) {
+            if (mixin.getValue().options().contains(option)) {
+                Optional<String> own = Optional.of(mixin.getKey()).filter(OptionGroups::isHeading);
+                return mixin.getValue().userObject() instanceof Output
+                        ? Optional.of(COMMON_GROUP)
+                        : mixinTitle(mixin.getValue(), option).or(() -> own);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Each standalone script has its own copy of {@link Group}, and commands share their options. */

@@ -3,16 +3,17 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.*;
+import static scripts.lib.core.cli.ExitCodes.*;
 
 import java.io.*;
+import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses durations and client property files. */
+/** Parses durations, client property files and argument files. */
 public final class InputParser {
     private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
     private static final Map<String, Integer> MILLIS_PER_UNIT =
@@ -26,15 +27,9 @@ public final class InputParser {
     /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
     private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
-    /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
-    private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
-
     /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
     public static Duration parseDuration(String text) {
-        String normalized = text.strip().toLowerCase(Locale.ROOT);
-        if (normalized.matches("[\\d.]+")) {
-            normalized += "s";
-        }
+        String normalized = text.strip().toLowerCase(Locale.ROOT).replaceFirst("^[\\d.]+$", "$0s");
         if (!normalized.matches("(" + DURATION_PART + ")+")) {
             throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
         }
@@ -47,41 +42,65 @@ public final class InputParser {
         return Duration.ofMillis(Math.round(totalMs));
     }
 
-    /**
-     * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
-     *
-     * @param file the file to read, or null for empty properties
-     */
-    public static Properties readProperties(Path file) throws IOException {
+    /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+    public static Properties parseProperties(byte[] bytes) throws IOException {
+        Optional<String> unicode = decodeUnicode(bytes);
+        String text = unicode.orElse(new String(bytes, ISO_8859_1));
         Properties properties = new Properties();
-        if (file == null) {
-            return properties;
-        }
-
-        byte[] bytes = readBytes(file);
-        String text = new String(bytes, UTF_8);
-        // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
-        if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
-            text = new String(bytes, UTF_16);
-        }
-        boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
-        if (isLatin1) {
-            text = new String(bytes, ISO_8859_1);
-        }
-        properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
+        properties.load(new StringReader(text));
 
         // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-        if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
+        boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+        if (isGarbled || text.contains("\0")) {
             throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
         }
         return properties;
     }
 
-    private static byte[] readBytes(Path file) throws IOException {
-        byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
-        if (!Files.isRegularFile(file)) {
-            PIPE_CONTENTS.put(file, bytes);
+    /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+    static String[] expandFiles(String... arguments) {
+        List<String> expanded = new ArrayList<>();
+        for (String argument : arguments) {
+            expand(argument, expanded, new HashSet<>());
         }
-        return bytes;
+        return expanded.toArray(String[]::new);
+    }
+
+    private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+        if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+            expanded.add(argument.replaceFirst("^@@", "@"));
+        } else if (filesRead.add(argument)) {
+            try {
+                byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+            } catch (IOException e) {
+                throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+            }
+        }
+    }
+
+    /** Splits the text of an argument file by picocli's rules for quotes and comments. */
+    public static List<String> splitArguments(String text) throws IOException {
+        StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+        tokens.resetSyntax();
+        tokens.wordChars('!', Character.MAX_VALUE);
+        tokens.whitespaceChars(0, ' ');
+        tokens.quoteChar('"');
+        tokens.quoteChar('\'');
+        tokens.commentChar('#');
+
+        List<String> arguments = new ArrayList<>();
+        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+            arguments.add(tokens.sval);
+        }
+        return arguments;
+    }
+
+    /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+    private static Optional<String> decodeUnicode(byte[] bytes) {
+        String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+        String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+        return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
     }
 }

@@ -2,22 +2,21 @@ package scripts.lib.core.cli;
 
 import java.io.*;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/**
- * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
- * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path. With JBang's catalog, they type
- * {@code jbang cluster@kraft-lab up}, and with the release JAR {@code java -jar kraft-lab.jar cluster up}.
- */
+/** Rewrites a suggested command, such as {@code ./jbang cluster up}, for the way that the user started this one. */
 public final class Invocation {
     /** If the user started the release JAR, this system property holds the path that they typed. */
     public static final String JAR_PROPERTY = "kraft-lab.jar";
@@ -33,14 +32,19 @@ public final class Invocation {
 
     private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
 
-    private Invocation() {}
+    private static final Map<String, String> STANDALONE_FILES = Map.of(
+            "create-topic", "CreateTopic.java",
+            "perf", "PerfTest.java",
+            "find-controller", "FindController.java",
+            "kill-node", "KillNode.java",
+            "start-node", "KillNode.java --restore",
+            "watch-isr", "WatchIsr.java",
+            "resilient-producer", "ResilientProducer.java");
 
     /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
     public static String adapt(String message) {
-        // Messages must quote the user's own arguments unchanged.
         String javaCommand = System.getProperty("sun.java.command", "");
-        String adapted = javaCommand.contains(LAUNCHER) ? message : adaptCommands(message);
-        return OWN_FILE.matcher(adapted)
+        return OWN_FILE.matcher(adaptCommands(message))
                 .replaceAll(file ->
                         javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
     }
@@ -48,24 +52,50 @@ public final class Invocation {
     /** Adapts the result of {@link #command}, but none of its arguments. */
     public static String adaptCommand(String command) {
         int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
-        return end < 0 ? command : adaptCommands(command.substring(0, end)) + command.substring(end);
+        return end < 0 ? command : rewrite(command.substring(0, end)) + command.substring(end);
     }
 
-    private static String adaptCommands(String message) {
-        String jar = System.getProperty(JAR_PROPERTY);
-        if (jar != null) {
-            return startWith("java -jar " + quote(jar), message);
-        }
-        if (isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""))) {
-            return forCatalog(message);
-        }
-        return findLauncher()
-                .filter(launcher -> !isInClone())
-                .map(launcher -> startWith(quote(launcher.toString()), message))
-                .orElse(message);
+    /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
+    static String adaptCommands(String message) {
+        return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
     }
 
-    private static String locate(String file) {
+    private static String rewrite(String message) {
+        Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
+        return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
+    }
+
+    /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */
+    private static String howToStart(String name) {
+        String launcher = System.getenv("KRAFT_LAB_LAUNCHER");
+        if (System.getProperty(JAR_PROPERTY) != null) {
+            return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
+        } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
+            return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
+        } else if (isCatalogRegistered()) {
+            return "jbang " + name + "@kraft-lab";
+        } else if (isInClone()) {
+            return "jbang " + name;
+        }
+        String file = STANDALONE_FILES.get(name);
+        return file == null ? "KRAFT_LAB_CLONE/jbang " + name : "jbang " + file;
+    }
+
+    /** JBang looks for catalogs in the working directory, in its parents, and in JBang's own directory. */
+    private static boolean isCatalogRegistered() {
+        String own = System.getenv().getOrDefault("JBANG_DIR", System.getProperty("user.home") + "/.jbang");
+        Stream<Path> nearby = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent);
+        return Stream.concat(nearby, Stream.of(Path.of(own))).anyMatch(directory -> {
+            try {
+                return Files.readString(directory.resolve("jbang-catalog.json")).contains("\"kraft-lab\"");
+            } catch (IOException noCatalog) {
+                return false;
+            }
+        });
+    }
+
+    /** Returns the path at which the user finds a file of the repository. */
+    public static String locate(String file) {
         if (isInClone()) {
             return file;
         }
@@ -90,9 +120,7 @@ public final class Invocation {
     /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
     public static String command(String name, List<String> arguments) {
         StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-        for (String argument : arguments) {
-            command.add(quote(argument));
-        }
+        arguments.forEach(argument -> command.add(quote(argument)));
         return command.toString();
     }
 
@@ -107,24 +135,5 @@ public final class Invocation {
             return argument;
         }
         return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
-    }
-
-    /**
-     * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
-     *
-     * @param javaCommand the main class of this JVM, followed by its arguments
-     */
-    static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
-        boolean isPlainJBang =
-                environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
-        return isPlainJBang && javaCommand.startsWith("scripts.");
-    }
-
-    static String forCatalog(String message) {
-        return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
-    }
-
-    static String startWith(String start, String message) {
-        return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
     }
 }

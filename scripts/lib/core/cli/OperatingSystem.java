@@ -1,5 +1,7 @@
 package scripts.lib.core.cli;
 
+import static scripts.lib.core.cli.ExitCodes.*;
+
 import java.io.*;
 import java.nio.file.*;
 import java.time.*;
@@ -31,8 +33,8 @@ public final class OperatingSystem {
      */
     public static void requireSignals(String fault, boolean worksInDocker) {
         if (!hasSignals()) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
+            throw new Exit(
+                    USAGE,
                     fault + " needs a signal that Windows doesn't have. Windows can kill a process, but it can't"
                             + " pause one or shut it down cleanly. "
                             + (worksInDocker ? "Run the cluster in Docker, or run" : "Run")

@@ -1,6 +1,9 @@
 package scripts.lib.core.cli;
 
+import java.time.Duration;
+import java.util.Properties;
 import picocli.CommandLine.IExitCodeGenerator;
+import scripts.lib.core.cli.ExitCodes.Exit;
 
 /**
  * Calls into a standalone script. Each of those scripts is self-contained, so it has its own {@code Exit} class, which
@@ -9,19 +12,25 @@ import picocli.CommandLine.IExitCodeGenerator;
 public final class Standalone {
     private Standalone() {}
 
+    /** The constructor of a script's own copy of {@link Clients}. */
+    @FunctionalInterface
+    public interface ClientsConstructor<T> {
+        T create(Properties properties, Duration timeout, String clusterName);
+    }
+
     /** A call into a script that may throw one kind of checked exception. */
     @FunctionalInterface
     public interface Call<T, E extends Exception> {
         T run() throws E;
     }
 
-    /** Runs the call, and rethrows a script's {@code Exit} as {@link Cli.Exit} with the same code and message. */
+    /** Runs the call, and rethrows a script's {@code Exit} as the library's with the same code and message. */
     public static <T, E extends Exception> T call(Call<T, E> call) throws E {
         try {
             return call.run();
         } catch (RuntimeException e) {
             if (e instanceof IExitCodeGenerator exit) {
-                throw (Cli.Exit) new Cli.Exit(exit.getExitCode(), e.getMessage()).initCause(e);
+                throw (Exit) new Exit(exit.getExitCode(), e.getMessage()).initCause(e);
             }
             throw e;
         }

@@ -18,10 +18,6 @@ public final class StandardStream extends PrintWriter implements BooleanSupplier
     public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
     public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
 
-    private static final int FILE_TYPE_MASK = 0170000;
-    private static final int PIPE_FILE_TYPE = 0010000;
-    private static final int SOCKET_FILE_TYPE = 0140000;
-
     private final String fileDescriptor;
 
     /** This is null until it is first needed, because finding it out starts a process. */
@@ -38,18 +34,6 @@ public final class StandardStream extends PrintWriter implements BooleanSupplier
         boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
         boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
         return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
-    }
-
-    /** Returns true if a failed write to stdout may indicate a full disk instead of a closed pipe. */
-    static boolean isStdoutOnDisk() {
-        File stdout = new File("/dev/stdout");
-        try {
-            // The size alone doesn't tell, because a pipe can report the size of the file system that names it.
-            int type = (Integer) Files.getAttribute(stdout.toPath(), "unix:mode") & FILE_TYPE_MASK;
-            return type != PIPE_FILE_TYPE && type != SOCKET_FILE_TYPE && stdout.getTotalSpace() > 0;
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
-        }
     }
 
     /** Returns true if this stream is connected to a terminal. */

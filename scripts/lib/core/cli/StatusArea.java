@@ -88,7 +88,7 @@ public final class StatusArea {
 
         drawnLines = lines.stream()
                 .limit(Math.max(1, size.rows() - 1))
-                .map(line -> truncate(Cli.printable(line), width))
+                .map(line -> truncate(Output.printable(line), width))
                 .toList();
         List<String> colored = drawnLines.stream().map(colorizer).toList();
 

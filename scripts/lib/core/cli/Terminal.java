@@ -44,7 +44,7 @@ public final class Terminal {
         int length = Math.max(5, Math.min(30, 50 - text.length()));
         String bar = "#".repeat((int) (done * length));
         String line = String.format(Locale.ROOT, "[%-" + length + "s] %.0f%%  %s", bar, done * 100, text);
-        stream.print("\033[?7l\r\033[K" + Cli.printable(line) + "\r\033[?7h"); // meanwhile, no line wraps
+        stream.print("\033[?7l\r\033[K" + Output.printable(line) + "\r\033[?7h"); // meanwhile, no line wraps
         stream.flush();
     }
 

@@ -2,6 +2,8 @@
 
 package scripts.lib.core.cli;
 
+import static java.util.stream.Collectors.*;
+
 import java.util.*;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
@@ -33,28 +35,29 @@ public final class Voters {
 
     /** Returns the leader and the voters that have recently fetched from it. */
     public static Set<Integer> followers(QuorumInfo quorum) {
-        Map<Integer, Long> lastFetchMs = new TreeMap<>();
-        for (var voter : quorum.voters()) {
-            lastFetchMs.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(NEVER_FETCHED));
-        }
-        return followers(lastFetchMs);
+        return quorum.voters().stream()
+                .filter(voter -> isRecent(voter.lastFetchTimestamp(), quorum))
+                .map(voter -> voter.replicaId())
+                .collect(toCollection(TreeSet::new));
     }
 
     /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
     public static Set<Integer> caughtUp(QuorumInfo quorum) {
-        Map<Integer, Long> lastCaughtUpMs = new TreeMap<>();
-        for (var voter : quorum.voters()) {
-            lastCaughtUpMs.put(voter.replicaId(), voter.lastCaughtUpTimestamp().orElse(NEVER_FETCHED));
-        }
-        return followers(lastCaughtUpMs);
+        return quorum.voters().stream()
+                .filter(voter -> isRecent(voter.lastCaughtUpTimestamp(), quorum))
+                .map(voter -> voter.replicaId())
+                .collect(toCollection(TreeSet::new));
     }
 
-    /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
-    private static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
-        long leaderTimeMs = Collections.max(lastFetchMs.values());
-        Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
-        followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);
-        return followers;
+    static boolean isRecent(OptionalLong timeMs, QuorumInfo quorum) {
+        return leaderTimeMs(quorum) - timeMs.orElse(NEVER_FETCHED) <= MAX_FETCH_AGE_MS;
+    }
+
+    /** The leader reports its current time as its own last fetch, so this machine's clock doesn't matter. */
+    static long leaderTimeMs(QuorumInfo quorum) {
+        return quorum.voters().stream()
+                .flatMapToLong(voter -> voter.lastFetchTimestamp().stream())
+                .reduce(NEVER_FETCHED, Math::max);
     }
 
     /**

@@ -1,5 +1,7 @@
 package scripts.lib.core.cli;
 
+import static scripts.lib.core.cli.ExitCodes.*;
+
 import java.io.*;
 import java.nio.file.*;
 import java.nio.file.attribute.*;
@@ -31,10 +33,10 @@ public final class WindowsAcl {
     public static void requirePrivate(Path path) throws IOException {
         Optional<String> problem = Files.isSymbolicLink(path)
                 ? Optional.of("is a symbolic link")
-                : findUntrustedWriter(path).map(account -> "can be changed by " + Cli.printable(account.getName()));
+                : findUntrustedWriter(path).map(account -> "can be changed by " + Output.printable(account.getName()));
         if (problem.isPresent()) {
-            throw new Cli.Exit(
-                    Cli.REFUSED,
+            throw new Exit(
+                    REFUSED,
                     path + " " + problem.get() + ". This is unsafe, because its contents determine which processes"
                             + " kraft-lab starts and stops. Use --data-dir to choose a new directory.");
         }

@@ -1,12 +1,7 @@
 package scripts.lib.crashtest.options;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +9,9 @@ import java.util.ListIterator;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.TextFile;
 
 /**
@@ -27,9 +22,6 @@ public final class ArgumentFiles {
     /** Matches a comment, a quoted argument or a plain one, as picocli reads them. */
     private static final Pattern TOKEN = Pattern.compile(
             "#.*|(?<quote>['\"])(?<text>(?:\\\\.|(?!\\k<quote>)[^\\\\])*+)(?<end>\\k<quote>)?|[^\\s'\"#]+");
-
-    /** An "@" is among these, because an argument of the application must not be expanded. */
-    private static final Pattern PROTECTED = Pattern.compile("[%+@]|[^\\x00-\\x7f]+");
 
     private ArgumentFiles() {}
 
@@ -99,7 +91,7 @@ public final class ArgumentFiles {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(prepare(TextFile.requireUtf8(file, line), file + ", line " + (lines.size() + 1)));
             }
-            return split(lines);
+            return InputParser.splitArguments(String.join("\n", lines));
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read " + file + ": " + TextFile.describeError(e) + ".");
         }
@@ -124,23 +116,5 @@ public final class ArgumentFiles {
             }
         }
         return line;
-    }
-
-    /** Picocli reads a file in the default charset, so it gets a copy in which all other characters are encoded. */
-    private static List<String> split(List<String> lines) throws IOException {
-        Path copy = Files.createTempFile("kraft-lab-arguments", ".txt");
-        try {
-            Files.writeString(
-                    copy,
-                    PROTECTED
-                            .matcher(String.join("\n", lines))
-                            .replaceAll(match -> URLEncoder.encode(match.group(), UTF_8)));
-            CommandLine reader = new CommandLine(CommandSpec.create()).setUnmatchedArgumentsAllowed(true);
-            return reader.parseArgs("@" + copy).expandedArgs().stream()
-                    .map(argument -> URLDecoder.decode(argument, UTF_8))
-                    .toList();
-        } finally {
-            Files.delete(copy);
-        }
     }
 }

@@ -298,7 +298,7 @@ public final class CrashTestOptions {
                 Optional.ofNullable(input.keys),
                 isFaultless);
         var limits = new RunPlan.Limits(
-                common.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay, failsFast);
+                common.options.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay, failsFast);
         var run = new RunPlan(
                 header,
                 plan,

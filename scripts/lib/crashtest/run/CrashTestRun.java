@@ -198,7 +198,7 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     protected void setUp() throws Exception {
         Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
-        connection.timeout = common.timeout;
+        connection.options.timeout = common.options.timeout;
         var directories = new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
         AppSession session = new AppSession(setup, connection, directories, history);
         workload = new CrashWorkload(new PeriodLoop(new LiveApp(session), scenario, rate, surroundings()), session);
@@ -328,7 +328,7 @@ public final class CrashTestRun extends RecordedRun {
             problem = problem.filter(reason -> !workload.loop().isEndExplained());
         }
         if (keepsCluster && cluster.isUp()) {
-            history.accept(new Entry.Note("The cluster is still running at " + common.bootstrapServer
+            history.accept(new Entry.Note("The cluster is still running at " + common.options.bootstrapServer
                     + ". To delete it, run " + cluster.endCommand()));
         }
 

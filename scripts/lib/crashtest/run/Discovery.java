@@ -67,7 +67,7 @@ public final class Discovery {
 
             history.accept(setup.run().header());
             Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
-            connection.timeout = common.timeout;
+            connection.options.timeout = common.options.timeout;
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             AppSession session = new AppSession(setup, connection, directories, history);
             try (AutoCloseable application = session::close) {

@@ -64,7 +64,7 @@ final class ReferenceRuns {
             history.accept(recorded.header);
             cluster.up(line -> {});
             Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
-            connection.timeout = common.timeout;
+            connection.options.timeout = common.options.timeout;
 
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             AppSession session = new AppSession(setup, connection, directories, history);

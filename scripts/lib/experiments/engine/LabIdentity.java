@@ -1,6 +1,7 @@
 package scripts.lib.experiments.engine;
 
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.LocalMachine;
 
@@ -21,7 +22,7 @@ public record LabIdentity(String runId, String student, String machine) {
 
     /** Adds the known values, and the version of kraft-lab, to an event or a JSON file. */
     public EventFields addTo(EventFields fields) {
-        fields.with("run", runId).with("kraftLabVersion", Cli.VERSION);
+        fields.with("run", runId).with("kraftLabVersion", Output.VERSION);
         if (!student.isEmpty()) {
             fields.with("student", student);
         }

@@ -130,7 +130,7 @@ public abstract class RecordedRun implements Experiment {
         }
 
         common.listener = journal::record;
-        common.patience = KillNode.undoPatience(common.timeout);
+        common.patience = KillNode.undoPatience(common.options.timeout);
         ClusterWatch watch = new ClusterWatch(cluster, watchedTopics, this::onSnapshot);
         rig = new Rig(cluster, new Faults(cluster, ownTopics), watch, journal, alarm);
     }

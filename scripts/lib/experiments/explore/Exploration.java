@@ -71,7 +71,7 @@ public final class Exploration {
     public int run() throws Exception {
         OwnFiles.makeFolders(home);
         OwnFiles.requireAlone(home);
-        common.patience = KillNode.undoPatience(common.timeout);
+        common.patience = KillNode.undoPatience(common.options.timeout);
         try (RunLock lock = RunLock.take(home, "The directory " + home, "another exploration");
                 Interrupts interrupts = new Interrupts(this::requestStop, this::abandon)) {
             directory = createDirectory();

@@ -53,7 +53,7 @@ public final class LabLoadTest {
     private PerfTest.Summary send(String topic, long records) throws Exception {
         PerfTest perf = new PerfTest();
         perf.common.embed(perf, cluster.common.err, journal::record);
-        perf.common.connectTo(cluster.common.bootstrapServer, cluster.common.commandConfig);
+        perf.common.connectTo(cluster.common.options.bootstrapServer, cluster.common.options.commandConfig);
         perf.numRecords = records;
         perf.throughput = UNTHROTTLED;
         perf.load.topic = topic;

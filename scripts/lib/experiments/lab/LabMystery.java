@@ -66,7 +66,7 @@ public final class LabMystery {
     public void play(ScenarioRun run, ExperimentCluster cluster, InputStream answerInput) throws Exception {
         PrintWriter out = out();
         printIndented(out, journal.text("mystery.begins"));
-        printIndented(out, journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.bootstrapServer));
+        printIndented(out, journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.options.bootstrapServer));
         out.println();
 
         cluster.silence();

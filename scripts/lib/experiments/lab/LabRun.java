@@ -329,16 +329,13 @@ public final class LabRun extends RecordedRun {
                         + replicas + choice.settings.topicOptions() + " --if-not-exists");
         journal.ask("topics.question");
 
-        CreateTopic create = cluster.createTopic(topics, common.err, journal::record);
-        create.partitions = PARTITIONS;
-        create.replicationFactor = (short) replicas;
-        create.configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
-        create.ifNotExists = true;
+        Map<String, String> configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
+        var layout = new CreateTopic.Layout(Optional.of(PARTITIONS), Optional.of((short) replicas), List.of(), configs);
+        var settings = new CreateTopic.Settings(topics, layout, true, common.options.timeout);
+        CreateTopic.Listener progress = topic ->
+                journal.say("topics.topic", topic.name(), topic.partitions().size(), topic.elapsedMs());
         try (Admin admin = common.admin()) {
-            create.create(
-                    admin,
-                    led -> journal.say(
-                            "topics.topic", led.topic(), led.partitions().size(), led.ms()));
+            new CreateTopic.Creator(admin, common.protocol(), settings, progress).create();
             SetupReporter.reportTopics(journal, admin, topics);
         }
 

@@ -61,7 +61,7 @@ public final class ReportedProcessedStep {
             return lacksEvidence ? List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common)) : List.of();
         }
 
-        follower.finish(common.timeout.toMillis());
+        follower.finish(common.options.timeout.toMillis());
         if (group.hadSeveralProcesses()) {
             follower.recordSeveralWriters();
         }

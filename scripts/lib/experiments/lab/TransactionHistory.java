@@ -74,14 +74,14 @@ final class TransactionHistory {
         try (var consumer = newConsumer(common, "read_committed")) {
             consumer.assign(partitions);
             stableOffsets = consumer.endOffsets(partitions);
-            visible = readKeys(consumer, stableOffsets, common.timeout);
+            visible = readKeys(consumer, stableOffsets, common.options.timeout);
         }
 
         // An open transaction blocks every record beyond the last stable offset.
         try (var consumer = newConsumer(common, "read_uncommitted")) {
             consumer.assign(partitions);
             stableOffsets.forEach(consumer::seek);
-            return toTable(visible, readKeys(consumer, consumer.endOffsets(partitions), common.timeout));
+            return toTable(visible, readKeys(consumer, consumer.endOffsets(partitions), common.options.timeout));
         }
     }
 

@@ -256,8 +256,9 @@ public final class MatrixCluster {
 
     /** Creates a topic of three replicas, and waits until it is usable. */
     void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {
-        CreateTopic.Wanted wanted = new CreateTopic.Wanted(topic, partitions, (short) 3, configs);
-        CreateTopic.create(admin, wanted, false, ExperimentCluster.PATIENCE);
+        var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
+        var settings = new CreateTopic.Settings(List.of(topic), layout, false, ExperimentCluster.PATIENCE);
+        new CreateTopic.Creator(admin, common.protocol(), settings, ready -> {}).create();
     }
 
     /** Compares a group's ledger with the topic and the group's offsets. */

@@ -61,7 +61,7 @@ final class ProgramUnderTest {
                 ? Optional.of(new ResponseDropper(cluster.cluster, ProgramDirectory.prepareLedger(log)))
                 : Optional.empty();
         String bootstrap =
-                responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.bootstrapServer);
+                responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.options.bootstrapServer);
 
         ProgramCommand command = new ProgramCommand("--programs", plan.program().command());
         program = new RunningProgram(command, Map.of("topic", topic, "bootstrap", bootstrap), log);
@@ -99,7 +99,7 @@ final class ProgramUnderTest {
     /** Compares the reported records with the contents of the topic. */
     ProgramResult check(ProgramHistory.Timeline timeline) throws Exception {
         Cli.Common common = cluster.connection("check-delivery", event -> {});
-        common.timeout = LOG_IDLE_TIMEOUT;
+        common.options.timeout = LOG_IDLE_TIMEOUT;
 
         ProgramHistory history = new ProgramHistory();
         ReportedVerdict verdict =

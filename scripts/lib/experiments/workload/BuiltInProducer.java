@@ -76,8 +76,8 @@ public final class BuiltInProducer implements ProducingClient {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
             producer.commandProperties.add("security.protocol=" + ClusterWitness.clientProtocol(cluster));
         }
-        String bootstrap = load.isWitnessed ? witness.bootstrap() : cluster.common.bootstrapServer;
-        producer.common.connectTo(bootstrap, cluster.common.commandConfig);
+        String bootstrap = load.isWitnessed ? witness.bootstrap() : cluster.common.options.bootstrapServer;
+        producer.common.connectTo(bootstrap, cluster.common.options.commandConfig);
 
         long startNanos = System.nanoTime();
         produceTask = background.submit(this::produce);

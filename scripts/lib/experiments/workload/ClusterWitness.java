@@ -10,6 +10,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.events.EventWriter;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
@@ -37,7 +38,7 @@ public final class ClusterWitness {
         Cli.Common common = cluster.connection("witness", cluster.err(), listener);
         common.writer = eventWriter;
 
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
         ledger = new WitnessLedger(ledgerFile, common);
         proxy = new WitnessProxy(new InetSocketAddress("localhost", ANY_FREE_PORT), upstream, ledger);
     }

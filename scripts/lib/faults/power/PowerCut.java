@@ -132,8 +132,8 @@ public final class PowerCut {
     private KillNode killNode() {
         KillNode script = new KillNode();
         script.common.embed(script, common.err, common.listener);
-        script.common.connectTo(common.bootstrapServer, common.commandConfig);
-        script.common.timeout = common.timeout;
+        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
+        script.common.timeout = common.options.timeout;
         script.common.events = common.events;
         script.common.json = common.json;
         if (common.json) {

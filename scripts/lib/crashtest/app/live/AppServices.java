@@ -99,9 +99,9 @@ final class AppServices {
     /** Prepares one of the user's shell commands, which gets the servers' own addresses instead of the proxies'. */
     ProcessBuilder toShell(String line, int instance, Path state) {
         Map<String, String> values =
-                setup.placeholders(connection.bootstrapServer, instance, state, realPlaceholders());
+                setup.placeholders(connection.options.bootstrapServer, instance, state, realPlaceholders());
         ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(Placeholders.inShellLine(line, values)));
-        builder.environment().put("KAFKA_BOOTSTRAP", connection.bootstrapServer);
+        builder.environment().put("KAFKA_BOOTSTRAP", connection.options.bootstrapServer);
         return builder;
     }
 

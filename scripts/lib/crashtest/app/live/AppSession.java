@@ -13,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.InputTopics;
@@ -95,7 +96,7 @@ public final class AppSession {
                 new OutputRecorder.Rules(
                         services.registry.codec, setup.header(), setup.ignoredFields(), setup.secrets()),
                 history);
-        guard = new ConnectionGuard(setup, connection.bootstrapServer);
+        guard = new ConnectionGuard(setup, connection.options.bootstrapServer);
         offsets = new AppOffsets(admin, traffic, setup.plan().topicNames());
 
         InputTable inputs = new InputTable();
@@ -226,7 +227,7 @@ public final class AppSession {
                 wireFaults);
         InstanceTraffic observer = new InstanceTraffic(
                 number, new TrafficContext(setup, traffic, topicRequests, wireFaults, offsets, output, history, gate));
-        Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
+        Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());
         WitnessProxy proxy =
                 new WitnessProxy(setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults);
         return new AppInstance(number, context, observer, proxy);

@@ -23,6 +23,7 @@ import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.calls.ServerAddress;
@@ -68,7 +69,7 @@ final class Companion implements TrafficObserver {
         this.launcher = launcher;
         log = run.resolve("companion-" + number + ".log");
 
-        Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
+        Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());
         proxy = new WitnessProxy(launcher.access(), 0, upstream, this, new WireFaults(connection));
     }
 

@@ -177,10 +177,10 @@ final class SinkCommand {
         ProcessTree process = ProcessTree.ownedBy(directories.cluster(), builder);
         try {
             OptionalInt exitCode =
-                    instance.isWanted() ? process.awaitRoot(connection.timeout) : awaitWhileWatching(process);
+                    instance.isWanted() ? process.awaitRoot(connection.options.timeout) : awaitWhileWatching(process);
             if (exitCode.isEmpty()) {
                 return Optional.of(
-                        "didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
+                        "didn't finish within " + connection.options.timeout.toSeconds() + " s. Increase --timeout.");
             }
 
             String lastError = new LogFile(errors, setup.secrets()).lastWords();
@@ -195,7 +195,7 @@ final class SinkCommand {
 
     /** The command's connections show whether the sink is a second Kafka cluster. They may last only a moment. */
     private OptionalInt awaitWhileWatching(ProcessTree process) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + connection.timeout.toNanos();
+        long deadlineNanos = System.nanoTime() + connection.options.timeout.toNanos();
         Destinations destinations = new Destinations();
         List<InetSocketAddress> used = new ArrayList<>();
         OptionalInt exitCode = OptionalInt.empty();

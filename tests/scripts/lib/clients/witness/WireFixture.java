@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Runs a witness proxy in front of a {@link WireBroker}. */
@@ -27,7 +28,7 @@ public final class WireFixture implements AutoCloseable {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, arguments);
         ledger = new WitnessLedger(ledgerFile, common);
 
-        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
         proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
     }
 

@@ -33,7 +33,7 @@ class ExperimentClusterTest {
         var settings = new ExperimentCluster.Settings(null, Optional.empty(), dataDir, null, null, dataDir);
         Messages messages = Messages.of("en", ExperimentCluster.MESSAGES);
         Cli.Common common = new Cli.Common();
-        common.timeout = TestCluster.PATIENCE;
+        common.options.timeout = TestCluster.PATIENCE;
         ExperimentCluster cluster = new ProcessCluster(settings, Set.of(), common, messages);
 
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_9, 0)) {

@@ -30,8 +30,7 @@ class BrokenPipeDetectorTest {
     /** Runs in the child JVM. It prints the detector's state. With an argument, it then waits for a broken pipe. */
     public static void main(String... args) throws Exception {
         PrintWriter out = new PrintWriter(System.out, true, UTF_8);
-        BrokenPipeDetector detector =
-                BrokenPipeDetector.monitor(out, List.of(args).contains("json"));
+        BrokenPipeDetector detector = new BrokenPipeDetector(out, List.of(args).contains("json"));
         out.println(detector.isBroken());
 
         while (args.length > 0 && !detector.isBroken()) {

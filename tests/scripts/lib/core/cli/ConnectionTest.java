@@ -15,6 +15,6 @@ class ConnectionTest {
         common.emit("verdict");
         assertEquals(
                 List.of("localhost:1", "check-delivery"),
-                List.of(common.bootstrapServer, events.get(0).get("source")));
+                List.of(common.options.bootstrapServer, events.get(0).get("source")));
     }
 }

@@ -108,7 +108,7 @@ class EndpointTest {
             nodes.add(new Node(id, "localhost", server.getLocalPort()));
         }
 
-        var obstacles = new FutureTask<>(() -> Endpoint.obstacles(nodes, 10 * HANG_TIMEOUT_MS, "PLAINTEXT"));
+        var obstacles = new FutureTask<>(() -> Endpoint.probeAll(nodes, 10 * HANG_TIMEOUT_MS, "PLAINTEXT"));
         new Thread(obstacles).start();
         try {
             for (ServerSocket server : servers) {
@@ -123,7 +123,7 @@ class EndpointTest {
             }
         }
 
-        assertEquals(Set.of(Endpoint.MUTE), obstacles.get().keySet());
+        assertEquals(Set.of(Endpoint.SILENT), obstacles.get().keySet());
     }
 
     private static void assertStartsWith(String expected, String... args) {

@@ -3,7 +3,11 @@ package scripts.lib.core.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -16,6 +20,7 @@ import scripts.KillNode;
 import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
+import support.Repository;
 import support.TestCluster;
 
 /** Tests the layout of {@code --help}. */
@@ -113,7 +118,7 @@ class HelpLayoutTest {
     }
 
     @Test
-    void standaloneScriptsStartWithExamplesAndFitIn80Columns() {
+    void standaloneScriptsStartWithExamplesAndFitIn80Columns() throws Exception {
         List<TestCluster.Script> scripts = List.of(
                 CreateTopic::run,
                 FindController::run,
@@ -121,11 +126,27 @@ class HelpLayoutTest {
                 PerfTest::run,
                 ResilientProducer::run,
                 WatchIsr::run);
+        StringBuilder sources = new StringBuilder();
+        for (String name :
+                List.of("CreateTopic", "FindController", "KillNode", "PerfTest", "ResilientProducer", "WatchIsr")) {
+            sources.append(Files.readString(Repository.ROOT.resolve("scripts/" + name + ".java")));
+        }
+        String source = sources.toString();
+
         for (TestCluster.Script script : scripts) {
             String help = TestCluster.run(script, "--help").exits(Cli.OK).out();
 
             assertTrue(help.startsWith("Examples:\n  ./jbang "), help);
-            assertTrue(help.contains("\nCommon options:\n") && help.contains(" $KAFKA_BOOTSTRAP"), help);
+            assertTrue(help.contains("--json") && help.contains(" $KAFKA_BOOTSTRAP"), help);
+            // Picocli may wrap a line inside a name such as min.insync.replicas. If it does, reword the description.
+            Matcher splitName = Pattern.compile("\\S*\\w[.:,=/]\\n +[\\w.]+").matcher(help);
+            assertEquals(
+                    List.of(),
+                    splitName
+                            .results()
+                            .map(MatchResult::group)
+                            .filter(text -> source.contains(text.replaceAll("\\s", "")))
+                            .toList());
             assertTrue(help.lines().allMatch(line -> line.length() <= 80), help);
         }
     }

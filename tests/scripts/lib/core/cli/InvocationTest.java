@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CreateTopic;
@@ -25,13 +26,24 @@ class InvocationTest {
     @TempDir
     Path temp;
 
-    @Test
-    void onlyAScriptThatJBangStartedDirectlyIsFromTheCatalog() {
-        assertTrue(Invocation.isFromCatalog(CATALOG, "scripts.Cluster up"));
+    @BeforeEach
+    void registerCatalog() throws Exception {
+        Files.createDirectory(temp.resolve("jbang"));
+        Files.writeString(temp.resolve("jbang/jbang-catalog.json"), "{\"catalogs\": {\"kraft-lab\": {}}}");
+    }
 
-        assertFalse(Invocation.isFromCatalog(LAUNCHER, "scripts.Cluster up"));
-        assertFalse(Invocation.isFromCatalog(Map.of(), "scripts.Cluster up"));
-        assertFalse(Invocation.isFromCatalog(CATALOG, "AllTests"));
+    @Test
+    void suggestsTheCatalogOnlyIfItIsRegistered() throws Exception {
+        Files.delete(temp.resolve("jbang/jbang-catalog.json"));
+
+        String alone = createTopic(CATALOG, "--list");
+        assertTrue(alone.contains("'jbang WatchIsr.java --once'"), alone);
+
+        String needsClone = createTopic(CATALOG, "-b=localhost:1");
+        assertTrue(needsClone.contains("'KRAFT_LAB_CLONE/jbang cluster up'"), needsClone);
+
+        String inClone = run(CreateTopic.class, CATALOG, Repository.ROOT, "--list");
+        assertTrue(inClone.contains("'jbang watch-isr --once'"), inClone);
     }
 
     @Test
@@ -42,20 +54,20 @@ class InvocationTest {
     }
 
     @Test
-    void namesTheReleaseJarAsTheUserTypedIt() {
-        assertEquals(
-                "Run java -jar '$1/kraft-lab.jar' cluster up first.",
-                Invocation.startWith("java -jar '$1/kraft-lab.jar'", "Run ./jbang cluster up first."));
+    void namesTheReleaseJarAsTheUserTypedIt() throws Exception {
+        String error = createTopic(Map.of("JAVA_TOOL_OPTIONS", "-Dkraft-lab.jar=$1/kraft-lab.jar"), "--list");
+
+        assertTrue(error.contains("java -jar '$1/kraft-lab.jar' watch-isr --once"), error);
     }
 
     @Test
-    void rewritesCommandsButNotPaths() {
-        assertEquals(
-                "Run 'jbang cluster@kraft-lab up', then jbang find-controller@kraft-lab.",
-                Invocation.forCatalog("Run './jbang cluster up', then ./jbang find-controller."));
-
+    void rewritesCommandsButNotPaths() throws Exception {
         String paths = "../jbang lab, a/./jbang lab, ./jbang app.java, ./jbang tests/x, ./jbang perf@mine";
-        assertEquals(paths, Invocation.forCatalog(paths));
+        Files.writeString(temp.resolve("options"), "'--nonsense=" + paths + ", then ./jbang find-controller.'");
+
+        String error = createTopic(CATALOG, "@options");
+
+        assertTrue(error.contains(paths + ", then jbang find-controller@kraft-lab."), error);
     }
 
     @Test
@@ -103,6 +115,7 @@ class InvocationTest {
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.directory(directory.toFile());
         builder.environment().remove("KRAFT_LAB_LAUNCHER");
+        builder.environment().put("JBANG_DIR", temp.resolve("jbang").toString());
         builder.environment().putAll(environment);
 
         builder.start().waitFor();

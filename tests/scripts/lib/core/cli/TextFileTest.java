@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.PerfTest;
+import support.TestCluster;
 
 /** Tests that text is read correctly in each supported encoding, from gzip files, and from pipes. */
 class TextFileTest {
@@ -74,8 +75,11 @@ class TextFileTest {
 
         pipe = createPipe("properties");
         writer = new ProcessBuilder("sh", "-c", "echo 'password=x' > '" + pipe + "'").start();
-        assertEquals("x", InputParser.readProperties(pipe.toPath()).get("password"));
-        assertEquals("x", InputParser.readProperties(pipe.toPath()).get("password"));
+        for (int i = 0; i < 2; i++) {
+            List<String> options = List.of("--command-config", pipe.getPath());
+            Cli.Common common = Connection.of("test", TestCluster.quiet(), event -> {}, options);
+            assertEquals("x", common.client().get("password"));
+        }
         assertEquals(0, writer.waitFor());
 
         // find-max-rate reads the payload file again for each load test.

@@ -1,0 +1,102 @@
+package scripts.lib.core.cli;
+
+import static scripts.lib.core.cli.ExitCodes.*;
+
+import java.io.*;
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import java.util.function.*;
+import org.apache.kafka.common.config.*;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** Turns the options that select a cluster into client properties. */
+public class ConnectionOptions {
+    @Option(
+            names = {"-b", "--bootstrap-server"},
+            paramLabel = "HOST:PORT,...",
+            description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
+            defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
+    public String bootstrapServer;
+
+    @Option(
+            names = "--command-config",
+            paramLabel = "FILE",
+            description = "A file of client properties, such as TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+            defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
+    public Path commandConfig;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
+    public Duration timeout = Duration.ofSeconds(30);
+
+    @CommandLine.Spec
+    CommandLine.Model.CommandSpec spec;
+
+    /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+    public Clients resolve(Consumer<String> warnings) {
+        // A shell disables a variable for one command by setting it to an empty string.
+        if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
+            bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
+        }
+        if (Path.of("").equals(commandConfig)) {
+            commandConfig = null;
+        }
+
+        if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+            useLabHome(warnings);
+        }
+
+        Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+        if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+            properties.put("bootstrap.servers", bootstrapServer);
+        }
+        return clientsFor(properties);
+    }
+
+    /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
+    public Clients clientsFor(Properties properties) {
+        bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
+        properties.put("bootstrap.servers", bootstrapServer);
+        return new Clients(properties, timeout, clusterName());
+    }
+
+    /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
+    public void announceCluster(Consumer<String> warnings) {
+        if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+            warnings.accept("Using the cluster at " + bootstrapServer + ".");
+        }
+    }
+
+    public boolean hasExplicitAddress() {
+        return spec.commandLine().getParseResult().hasMatchedOption("-b");
+    }
+
+    String clusterName() {
+        return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
+    }
+
+    void useLabHome(Consumer<String> warnings) {
+        if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
+            commandConfig = LabCluster.CLIENT_FILE;
+        }
+        if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+            warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                    + " another cluster. Run './jbang cluster status' to find out.");
+        }
+    }
+
+    /** Kafka's config providers replace placeholders such as ${env:NAME}. */
+    Properties readCommandConfig() {
+        try {
+            Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+            properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
+            return properties;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package scripts.lib.core.cli;
+
+import static scripts.lib.core.cli.ExitCodes.*;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.Locale;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.*;
+import picocli.CommandLine;
+
+/** Gives each exception its exit code and a message for the user. */
+public final class Failures {
+    /** The name of the cluster appears in the message if the connection to it has failed. */
+    public static Exit toExit(Throwable e, String cluster) {
+        if (e instanceof CommandLine.IExitCodeGenerator exit) {
+            return new Exit(exit.getExitCode(), e.getMessage());
+        } else if (e instanceof InterruptedException) {
+            return new Exit(INTERRUPTED, "Interrupted.");
+        } else if (e instanceof AuthenticationException) {
+            return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+        } else if (e instanceof AuthorizationException) {
+            return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
+        } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
+            return unreachable(cluster, Endpoint.SILENT.problem());
+        } else if (e instanceof ConfigException) {
+            return invalidProperties(e);
+        } else if (e.getCause() != null) {
+            return toExit(e.getCause(), cluster);
+        }
+        return new Exit(FAILED, describe(e) + " (use -v to see the stack trace)");
+    }
+
+    public static Exit unreachable(String cluster, String problem) {
+        return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+    }
+
+    static Exit invalidProperties(Throwable e) {
+        return new Exit(USAGE, "The Kafka client rejected its properties: " + describe(e) + ".");
+    }
+
+    public static String notWritten(String file, IOException e) {
+        return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
+    }
+
+    /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
+    public static String reason(Throwable e) {
+        if (e.getCause() != null) {
+            return reason(e.getCause());
+        }
+
+        String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+        String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+        String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        return message == null ? words : message;
+    }
+
+    private static String describe(Throwable e) {
+        return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+    }
+}

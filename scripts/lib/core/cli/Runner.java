@@ -1,0 +1,134 @@
+package scripts.lib.core.cli;
+
+import static scripts.lib.core.cli.ExitCodes.*;
+
+import java.io.*;
+import java.net.*;
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.function.*;
+import org.apache.kafka.common.utils.Utils;
+import picocli.CommandLine;
+
+/** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
+public final class Runner {
+    public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+    private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+
+    public final CommandLine commandLine;
+    private final Output output;
+    private final ConnectionOptions connection;
+    private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+
+    public Runner(Object command, Output output, ConnectionOptions connection) {
+        this.output = output;
+        this.connection = connection;
+        commandLine = new CommandLine(command)
+                .registerConverter(Duration.class, InputParser::parseDuration)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                .setExecutionStrategy(this::execute)
+                .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
+        commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+    }
+
+    /** Sets how long Ctrl-C waits for the command. The limit may depend on options that aren't parsed yet. */
+    public void limitCleanupTo(Supplier<Duration> timeout) {
+        cleanupTimeout = timeout;
+    }
+
+    /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
+    public int run(PrintWriter out, PrintWriter err, String... args) {
+        output.out = out;
+        output.err = err;
+        Thread worker = Thread.currentThread();
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        Thread onCtrlC = new Thread(() -> {
+            worker.interrupt();
+            long timeoutMs = cleanupTimeout.get().toMillis();
+            finished.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS).join();
+        });
+
+        Runtime.getRuntime().addShutdownHook(onCtrlC);
+        try {
+            String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+            int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+            if (isLost(out) && code == OK) {
+                throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
+            }
+            // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
+            return code == OK || onCtrlC.getState() == Thread.State.NEW ? code : INTERRUPTED;
+        } catch (Exit e) {
+            return explain(e);
+        } catch (OutOfMemoryError e) {
+            String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
+            return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
+        } finally {
+            err.flush();
+            if (onCtrlC.getState() == Thread.State.NEW) {
+                Runtime.getRuntime().removeShutdownHook(onCtrlC);
+            }
+            finished.complete(null);
+        }
+    }
+
+    private int execute(CommandLine.ParseResult parsed) {
+        String logLevel = output.verbose ? "info" : "off";
+        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
+        return new CommandLine.RunLast().execute(parsed);
+    }
+
+    /** A failed write to a pipe or a socket only means that its reader has finished. */
+    private static boolean isLost(PrintWriter out) {
+        out.flush();
+        return out.checkError()
+                && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
+    }
+
+    /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
+    private int explainUsage(String message) {
+        String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
+        return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+    }
+
+    private int explain(Exception problem) {
+        if (output.verbose) {
+            Utils.stackTrace(problem).lines().map(Output::printable).forEach(output.err::println);
+        }
+
+        Exit exit = Failures.toExit(problem, connection.clusterName());
+        output.say("%s", exit.getMessage());
+        if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
+            suggestLabAddresses(connection.bootstrapServer);
+        }
+
+        // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
+        String archive = System.getProperty("kl_archive");
+        if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
+            new File(archive + ".few").mkdir();
+        }
+        return exit.code;
+    }
+
+    /** Prints the user's command again, with addresses that work on this machine, and without its secrets. */
+    private void suggestLabAddresses(String dockerAddresses) {
+        String host = dockerAddresses.substring(0, dockerAddresses.indexOf(':'));
+        if (!new InetSocketAddress(host, 0).isUnresolved() || !LabCluster.isRunning()) {
+            return;
+        }
+
+        List<String> typed = commandLine.getParseResult().originalArgs();
+        List<String> corrected = new ArrayList<>(typed);
+        corrected.replaceAll(argument -> argument.replace(dockerAddresses, LabCluster.addresses()));
+        if (corrected.equals(typed)) {
+            // The addresses came from a file or a variable. The option overrides both.
+            corrected.addAll(0, List.of("--bootstrap-server", LabCluster.addresses()));
+        }
+        corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
+
+        output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
+        output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+    }
+}

@@ -532,14 +532,14 @@ public class CreateTopic implements Callable<Integer> {
     // ---- From the options to the settings ----
 
     private Settings settings() {
-        String scope = "create-topic only creates topics. For %s, use Apache Kafka's kafka-topics.sh.";
+        String scope = "create-topic only creates topics. ";
         if (modifies) {
-            throw new Exit(USAGE, scope.formatted("--delete and --alter"));
+            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
         }
         if (inspects) {
-            String alternative =
-                    " You can also run './jbang watch-isr --once' to list the topics and count their in-sync replicas.";
-            throw new Exit(USAGE, scope.formatted("--describe and --list") + alternative);
+            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
+                    + " './jbang watch-isr --once' to list the topics and count their in-sync replicas.";
+            throw new Exit(USAGE, scope + advice);
         }
 
         Set<String> named = topicArguments.isEmpty() ? topicOption : topicArguments;
@@ -629,12 +629,12 @@ public class CreateTopic implements Callable<Integer> {
             int width = requested.stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
             String format = (requested.size() == 1 ? "%.0s" : "%-" + width + "s  ") + "%-10s %-7s %-12s %s";
             if (!ready.isEmpty()) {
-                output.print(format.formatted("TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR"));
+                output.printRow(format, "TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR");
             }
             for (ReadyTopic topic : ready) {
                 for (Partition row : topic.partitions) {
                     String replicas = commas(row.replicas);
-                    output.print(format.formatted(topic.name, row.partition, row.leader, replicas, commas(row.isr)));
+                    output.printRow(format, topic.name, row.partition, row.leader, replicas, commas(row.isr));
                 }
             }
         }
@@ -1406,6 +1406,10 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
+        public void printRow(String format, Object... cells) {
+            print(String.format(Locale.ROOT, format, cells).stripTrailing());
+        }
+
         /** Prints progress, a warning or an error. */
         public void say(String format, Object... values) {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
@@ -1422,17 +1426,12 @@ public class CreateTopic implements Callable<Integer> {
 
         private void write(String time, String type, Object fields) {
             try {
-                String object = Records.WRITER.asString(fields);
-                publish(printable(String.format(
-                        Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, object.substring("{".length()))));
+                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                String rest = jackson.asString(fields).substring("{".length());
+                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
             } catch (IOException e) {
                 throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
-        }
-
-        /** Jackson is loaded only if there is an event to write. */
-        private interface Records {
-            JSON WRITER = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
         }
 
         public void publish(String event) throws IOException {

@@ -133,7 +133,7 @@ class EscapeTest {
         try (ReachTest.Planted port = new ReachTest.Planted(ReachTest.Kind.LOST, HOSTILE)) {
             TestCluster.Run e = TestCluster.run(FindController::run, "-b", port.address(), "--timeout", "2s");
             assertEquals(10, e.code(), e.err());
-            assertTrue(e.err().contains("advertises the address \\u001b[31m"), e.err());
+            assertTrue(e.err().contains("advertises the address [\\u001b[31m"), e.err());
             assertHarmless(e.err());
         }
     }

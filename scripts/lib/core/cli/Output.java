@@ -69,6 +69,10 @@ public class Output {
         }
     }
 
+    public void printRow(String format, Object... cells) {
+        print(String.format(Locale.ROOT, format, cells).stripTrailing());
+    }
+
     /** Prints progress, a warning or an error. */
     public void say(String format, Object... values) {
         String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
@@ -85,17 +89,12 @@ public class Output {
 
     private void write(String time, String type, Object fields) {
         try {
-            String object = Records.WRITER.asString(fields);
-            publish(printable(
-                    String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, object.substring("{".length()))));
+            JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+            String rest = jackson.asString(fields).substring("{".length());
+            publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
         } catch (IOException e) {
             throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
         }
-    }
-
-    /** Jackson is loaded only if there is an event to write. */
-    private interface Records {
-        JSON WRITER = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
     }
 
     public void publish(String event) throws IOException {

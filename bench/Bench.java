@@ -9,6 +9,7 @@ package bench;
 
 import java.io.*;
 import java.nio.file.*;
+import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 
 /**
  * Each round runs ours and theirs in turn (A B, B A, ...) and gives a ratio; the result is the median of the ratios
@@ -258,16 +260,18 @@ class Bench implements Callable<Integer> {
 
     /** Returns the seconds from one answer on all topics to the next while watch-isr runs. */
     private List<Double> looks() throws Exception {
-        WatchIsr watch = new WatchIsr();
+
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        watch.common.configure(watch, nowhere, event -> {}, List.of("--interval", "10ms", "-b", Cli.Common.LAB_NODES));
+        Cli.Common common = Connection.of("watch-isr", nowhere, event -> {}, List.of("-b", Cli.Common.LAB_NODES));
+        var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(10), false);
+        var watcher = new WatchIsr.Watcher(() -> common.clients(WatchIsr.Clients::new), settings);
         Map<Object, Long> seen = new IdentityHashMap<>();
-        watch.watch(
-                snapshot -> {
-                    seen.putIfAbsent(snapshot.topics(), System.nanoTime());
-                    return seen.size() > 3 * rounds;
-                },
-                null);
+        watcher.watchUntil(() -> seen.size() > 3 * rounds, new WatchIsr.Listener() {
+            @Override
+            public void onSnapshot(WatchIsr.Snapshot snapshot) {
+                seen.putIfAbsent(snapshot.topics(), System.nanoTime());
+            }
+        });
         List<Long> answers = seen.values().stream().sorted().toList();
         List<Double> seconds = new ArrayList<>();
         for (int i = rounds; i < answers.size(); i++) { // the first ones warm it up

@@ -13,6 +13,7 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -26,6 +27,7 @@ import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.StandardStream;
 
 /**
@@ -138,18 +140,19 @@ public class Dashboard implements Callable<Integer> {
     }
 
     private void watchCluster(ReportRun run) throws Exception {
-        WatchIsr watch = new WatchIsr();
-        watch.common.embed(watch, nowhere(), run);
-        watch.common.connectTo(explicitAddress(), common.options.commandConfig);
-        watch.common.events = common.events;
-        watch.interval = Duration.ofMillis(250);
-        watch.watch(
-                snapshot -> {
-                    cluster.recordLeaderChanges(snapshot);
-                    cluster.publish(snapshot);
-                    return false;
-                },
-                null);
+        Cli.Common connection = Connection.of("watch-isr", nowhere(), run);
+        connection.connectTo(explicitAddress(), common.options.commandConfig);
+        connection.events = common.events;
+
+        var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(250), false);
+        var watcher = new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
+        watcher.watchUntil(() -> false, new WatchIsr.Events(connection::emit) {
+            @Override
+            public void onSnapshot(WatchIsr.Snapshot snapshot) {
+                cluster.recordLeaderChanges(snapshot);
+                cluster.publish(snapshot);
+            }
+        });
     }
 
     /** Watches processes or containers, if they are this machine's. */

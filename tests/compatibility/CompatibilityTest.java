@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import scripts.ReachTest;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 import support.Repository;
 import support.TestCluster;
 
@@ -216,13 +217,12 @@ class CompatibilityTest {
             TestCluster.killNode(String.valueOf(targetNode), "--force").exits(0);
         }
 
-        WatchIsr watch = new WatchIsr();
-        watch.common.configure(watch, TestCluster.quiet(), event -> {}, List.of("--interval", "100ms", "--internal"));
-        WatchIsr.Snapshot fenced = watch.await(
+        WatchIsr.Snapshot fenced = TestCluster.awaitSnapshot(
+                Cli.Common.LAB_NODES,
+                Set.of(),
                 snapshot -> snapshot.controller() >= 0
                         && snapshot.brokers().size() == NodeSpec.IDS.size() - 1
-                        && !snapshot.brokers().contains(targetNode),
-                TestCluster.PATIENCE);
+                        && !snapshot.brokers().contains(targetNode));
         placeholders.put("{controller}", String.valueOf(fenced.controller()));
     }
 

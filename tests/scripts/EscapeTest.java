@@ -154,12 +154,12 @@ class EscapeTest {
     void topicsThatAreWatchedAreHarmless() {
         WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
                 "2026-11-23T12:00:00.000000Z",
-                new WatchIsr.Quorum(1, 1, null, null, null),
+                WatchIsr.Quorum.ledBy(1, 1),
                 List.of(1),
-                Map.of(1, "answers"),
+                Map.of(1, WatchIsr.Port.ANSWERS),
                 Set.of(),
                 Map.of(HOSTILE, List.of()));
-        String state = String.join(" | ", seen.state());
+        String state = String.join(" | ", WatchIsr.describe(seen));
         assertHarmless(state);
         assertEquals(1, state.lines().count(), state);
     }

@@ -8,11 +8,11 @@ import static support.TestCluster.cluster;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -247,21 +247,17 @@ class LinksTest {
     void watchIsrSeesTheIsrShrinkWhenItsBootstrapNodeIsIsolated() throws Exception {
         Cli.Common common = Connection.of("cluster", TestCluster.quiet(), event -> {}, List.of());
         ClusterLinks links = new ClusterLinks(dataDir);
-        WatchIsr watch = new WatchIsr();
-        watch.common.configure(
-                watch, TestCluster.quiet(), event -> {}, List.of("-b", "localhost:29292", "--topic", TOPIC));
 
         try {
-            watch.await(state -> state.total().inSync() == 3, Duration.ofMinutes(1));
+            TestCluster.awaitSnapshot(
+                    "localhost:29292", Set.of(TOPIC), state -> state.total().inSync() == 3);
             AtomicBoolean isIsolated = new AtomicBoolean();
-            watch.await(
-                    state -> {
-                        if (!isIsolated.getAndSet(true)) {
-                            assertDoesNotThrow(() -> isolateNode2(links, common));
-                        }
-                        return state.total().inSync() == 2;
-                    },
-                    Duration.ofMinutes(1));
+            TestCluster.awaitSnapshot("localhost:29292", Set.of(TOPIC), state -> {
+                if (!isIsolated.getAndSet(true)) {
+                    assertDoesNotThrow(() -> isolateNode2(links, common));
+                }
+                return state.total().inSync() == 2;
+            });
         } finally {
             links.change(rules -> rules.heal(rules.faultedLinks()), common);
         }

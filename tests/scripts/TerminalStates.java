@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,15 +62,16 @@ public final class TerminalStates {
         switch (state) {
             case "writes-blocked" -> {
                 startFaultStep(screen);
-                screen.seen(snapshot(new WatchIsr.Quorum(2, 5, null, null, null), Map.of(1, "refuses")));
+                screen.seen(snapshot(WatchIsr.Quorum.ledBy(2, 5), Map.of(1, WatchIsr.Port.REFUSES)));
                 return screen;
             }
             case "quorum-lost" -> {
                 startFaultStep(screen);
                 screen.writesEnd();
                 String since = "2026-11-23T12:00:26.000000Z";
-                WatchIsr.Quorum noQuorum = new WatchIsr.Quorum(-1, -1, since, since, null);
-                screen.seen(snapshot(noQuorum, Map.of(1, "refuses", 2, "refuses")));
+                WatchIsr.Quorum noQuorum =
+                        new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.parse(since), false);
+                screen.seen(snapshot(noQuorum, Map.of(1, WatchIsr.Port.REFUSES, 2, WatchIsr.Port.REFUSES)));
                 return screen;
             }
             default -> {
@@ -90,8 +92,9 @@ public final class TerminalStates {
         screen.seen(Map.of("type", "fault"));
     }
 
-    private static WatchIsr.Snapshot snapshot(WatchIsr.Quorum quorum, Map<Integer, String> failedPorts) {
-        Map<Integer, String> ports = new TreeMap<>(Map.of(1, "answers", 2, "answers", 3, "answers"));
+    private static WatchIsr.Snapshot snapshot(WatchIsr.Quorum quorum, Map<Integer, WatchIsr.Port> failedPorts) {
+        Map<Integer, WatchIsr.Port> ports =
+                new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.ANSWERS, 3, WatchIsr.Port.ANSWERS));
         ports.putAll(failedPorts);
 
         List<Node> nodes =

@@ -10,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.opentest4j.TestAbortedException;
@@ -104,10 +106,16 @@ public class TestCluster {
     }
 
     public static void awaitInSync() throws Exception {
-        WatchIsr watch = new WatchIsr();
-        watch.common.configure(
-                watch, quiet(), event -> {}, List.of("--interval", "100ms", "--internal", "-b", Cli.Common.LAB_NODES));
-        watch.await(WatchIsr.Until.IN_SYNC, PATIENCE);
+        awaitSnapshot(Cli.Common.LAB_NODES, Set.of(), WatchIsr.Until.IN_SYNC);
+    }
+
+    /** An empty set of topics stands for all, including the internal ones. */
+    public static WatchIsr.Snapshot awaitSnapshot(
+            String addresses, Set<String> topics, Predicate<WatchIsr.Snapshot> condition) throws Exception {
+        Cli.Common common = Connection.of("watch-isr", quiet(), event -> {}, List.of("-b", addresses));
+        var settings = new WatchIsr.Settings(topics, true, Duration.ofMillis(100), false);
+        return new WatchIsr.Watcher(() -> common.clients(WatchIsr.Clients::new), settings)
+                .await(condition, PATIENCE, new WatchIsr.Listener() {});
     }
 
     /** Stops the shared cluster, for tests that need its ports; its data stays. */

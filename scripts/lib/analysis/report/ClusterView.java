@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
 
 /**
@@ -96,7 +97,7 @@ public final class ClusterView {
         KillNode.Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);
-        node.put("port", seen.nodes().get(id));
+        node.put("port", seen.nodes().get(id).toString());
         node.put("broker", seen.brokers().contains(id) ? "unfenced" : "fenced");
         node.put("address", target == null ? null : target.host() + ":" + target.port());
         node.put("state", target == null ? null : target.state());
@@ -114,7 +115,10 @@ public final class ClusterView {
             return;
         }
         node.put("voter", voter.replicaId() == leader.replicaId() ? "leader" : "follower");
-        node.put("lag", Math.max(0, leader.logEndOffset() - voter.logEndOffset()));
+        // The leader reports the end offset -1 for a voter that hasn't fetched since the election.
+        if (voter.logEndOffset() >= 0) {
+            node.put("lag", Math.max(0, leader.logEndOffset() - voter.logEndOffset()));
+        }
         if (voter.lastFetchTimestamp().isPresent()
                 && leader.lastFetchTimestamp().isPresent()) {
             long behindMs = leader.lastFetchTimestamp().getAsLong()
@@ -126,15 +130,15 @@ public final class ClusterView {
     /** A majority of the voters has to answer: ports show that at once, frozen metadata only seconds later. */
     private static void addQuorum(Map<String, Object> cluster, WatchIsr.Snapshot seen, Set<Integer> voters) {
         long answering = voters.stream()
-                .filter(id -> "answers".equals(seen.nodes().get(id)))
+                .filter(id -> seen.nodes().get(id) == WatchIsr.Port.ANSWERS)
                 .count();
         boolean hasNoMajority = seen.controller() < 0 && answering * 2 <= voters.size();
-        boolean isLost = seen.quorum().frozenSince() != null || hasNoMajority;
-        String leaderless = isLost ? seen.quorum().leaderless() : null;
+        boolean isLost = !seen.alive() || hasNoMajority;
+        boolean isFrozen = isLost && seen.quorum().isLeaderless();
         cluster.put("voters", voters.size());
         cluster.put("answering", answering);
         cluster.put("lost", isLost);
-        cluster.put("frozenSince", leaderless == null ? null : leaderless.split(" ")[0]);
-        cluster.put("frozenBefore", leaderless != null && leaderless.endsWith("or before"));
+        cluster.put("frozenSince", isFrozen ? Output.timestamp(seen.quorum().since()) : null);
+        cluster.put("frozenBefore", isFrozen && seen.quorum().mayBeEarlier());
     }
 }

@@ -53,7 +53,7 @@ public class ClusterWatch {
 
     private final SnapshotHistory history = new SnapshotHistory();
 
-    private volatile WatchIsr isrs;
+    private volatile WatchIsr.Watcher isrs;
     private volatile LeaderWatch leaders;
     private volatile WatchIsr.Snapshot snapshot;
     private volatile long highestEpoch;
@@ -73,9 +73,16 @@ public class ClusterWatch {
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
         Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        isrs = cluster.watchIsr(topics, cluster.common.listener);
-        pollClosely();
-        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
+        Cli.Common connection = cluster.connection("watch-isr", ExperimentCluster.quiet(), cluster.common.listener);
+        isrs = newWatcher(connection);
+        WatchIsr.Listener events = new WatchIsr.Events(connection::emit) {
+            @Override
+            public void onSnapshot(WatchIsr.Snapshot now) {
+                seen(now);
+            }
+        };
+
+        watches.add(background.submit(() -> isrs.watchUntil(() -> false, events)));
         watches.add(background.submit(leaders::watch));
         watches.add(background.submit(() -> watchNodes(broken, ended)));
     }
@@ -83,17 +90,17 @@ public class ClusterWatch {
     /** Leaves more CPU time to a step that injects no fault. Each poll opens new connections to every node. */
     public void pollRarely() {
         if (isrs != null) {
-            isrs.interval = RELAXED_ISR_INTERVAL;
+            isrs.setInterval(RELAXED_ISR_INTERVAL);
         }
     }
 
     public void poll(Pace pace) {
-        isrs.interval = pace.isrInterval;
+        isrs.setInterval(pace.isrInterval);
         leaders.slowDown(pace.leaderSlowdown);
     }
 
     public void pollClosely() {
-        isrs.interval = ISR_INTERVAL;
+        isrs.setInterval(ISR_INTERVAL);
     }
 
     void ofLeaders(Map<String, Object> fields) {
@@ -141,14 +148,13 @@ public class ClusterWatch {
         watches.forEach(watch -> watch.cancel(true));
     }
 
-    private boolean seen(WatchIsr.Snapshot now) {
+    private void seen(WatchIsr.Snapshot now) {
         if (now.controller() >= 0) {
             highestEpoch = Math.max(highestEpoch, now.quorum().epoch());
         }
         history.add(now);
         snapshot = now;
         listener.accept(now);
-        return false;
     }
 
     /** Returns the highest epoch in which an active controller has been seen. */
@@ -195,9 +201,14 @@ public class ClusterWatch {
         // After a power cut of all nodes, none of them accepts connections yet.
         Await.within(ExperimentCluster.PATIENCE, this::isReachable);
 
-        WatchIsr temporary = cluster.watchIsr(topics, event -> {});
-        temporary.interval = ISR_INTERVAL;
-        return temporary.await(condition, ExperimentCluster.PATIENCE);
+        WatchIsr.Watcher temporary =
+                newWatcher(cluster.connection("watch-isr", ExperimentCluster.quiet(), event -> {}));
+        return temporary.await(condition, ExperimentCluster.PATIENCE, new WatchIsr.Listener() {});
+    }
+
+    private WatchIsr.Watcher newWatcher(Cli.Common connection) {
+        var settings = new WatchIsr.Settings(Set.copyOf(topics), false, ISR_INTERVAL, false);
+        return new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
     }
 
     private boolean isReachable() {

@@ -15,7 +15,6 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import scripts.KillNode;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -267,15 +266,6 @@ public abstract class ExperimentCluster {
         script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
         selectRuntime(script.runtimes);
         script.targets = targets;
-        return script;
-    }
-
-    /** Returns a watch-isr for these topics that prints nothing. */
-    public WatchIsr watchIsr(Collection<String> topics, Consumer<Map<String, Object>> listener) {
-        WatchIsr script = new WatchIsr();
-        script.common.embed(script, quiet(), listener);
-        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
-        script.topics = new TreeSet<>(topics);
         return script;
     }
 

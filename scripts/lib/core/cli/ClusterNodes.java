@@ -40,6 +40,16 @@ public final class ClusterNodes {
         }
     }
 
+    /** Returns the topics that these brokers store, including those that the principal can't describe. */
+    public static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
+            throws ExecutionException, InterruptedException {
+        return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+                .flatMap(logDirs -> logDirs.values().stream())
+                .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
+                .map(partition -> partition.topic())
+                .collect(toCollection(TreeSet::new));
+    }
+
     public static List<Integer> ids(Collection<Node> nodes) {
         return nodes.stream().map(Node::id).toList();
     }

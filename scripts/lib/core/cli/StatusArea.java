@@ -60,7 +60,6 @@ public final class StatusArea {
         return StandardStream.isTerminal(stream) ? new StatusArea(stream) : none();
     }
 
-    @SuppressWarnings("unused")
     public boolean isOn() {
         return terminal != null;
     }

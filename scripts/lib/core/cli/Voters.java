@@ -33,6 +33,15 @@ public final class Voters {
         return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
     }
 
+    /** Returns the voters at their controller ports. Kafka reports these since version 3.9. */
+    public static Map<Integer, Node> endpoints(QuorumInfo quorum) {
+        Map<Integer, Node> voters = new TreeMap<>();
+        quorum.nodes().forEach((id, node) -> {
+            node.endpoints().forEach(listener -> voters.put(id, new Node(id, listener.host(), listener.port())));
+        });
+        return voters;
+    }
+
     /** Returns the leader and the voters that have recently fetched from it. */
     public static Set<Integer> followers(QuorumInfo quorum) {
         return quorum.voters().stream()

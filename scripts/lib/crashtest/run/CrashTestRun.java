@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
+import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
@@ -220,7 +221,7 @@ public final class CrashTestRun extends RecordedRun {
             public boolean isNodeDown() {
                 return Stream.ofNullable(rig.watch().latest())
                         .flatMap(snapshot -> snapshot.nodes().values().stream())
-                        .anyMatch(state -> !state.equals("answers"));
+                        .anyMatch(port -> port != WatchIsr.Port.ANSWERS);
             }
 
             @Override

@@ -1,9 +1,12 @@
 package scripts.lib.experiments.lab;
 
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -87,15 +90,15 @@ final class LabClusterState {
         if (quorum.controller() >= 0) {
             return messages.text("screen.controller", quorum.controller(), quorum.epoch());
         }
-        if (quorum.leaderless() != null) {
+        if (quorum.isLeaderless()) {
             return messages.text("screen.no-controller", leaderlessSince());
         }
         return messages.text("screen.controller-unknown");
     }
 
-    /** Returns only the time of day. The snapshot's text also has a date, and may end with "or before". */
     private String leaderlessSince() {
-        return WatchIsr.Snapshot.withoutDates(snapshot.quorum().leaderless()).split(" ")[0];
+        return DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT)
+                .format(snapshot.quorum().since().atOffset(ZoneOffset.UTC));
     }
 
     /** Groups the nodes by state, starting with the running nodes. */
@@ -114,12 +117,12 @@ final class LabClusterState {
                 .toList();
     }
 
-    private String nodeState(int id, String portState) {
+    private String nodeState(int id, WatchIsr.Port portState) {
         return switch (portState) {
-            case "answers" ->
+            case ANSWERS ->
                 snapshot.brokers().contains(id) || snapshot.controllers().contains(id) ? "up" : "fenced";
-            case "silent" -> "silent-node";
-            default -> portState;
+            case SILENT -> "silent-node";
+            case REFUSES -> "refuses";
         };
     }
 

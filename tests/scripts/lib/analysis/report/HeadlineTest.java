@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.Instant;
 import java.util.*;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.*;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 import support.Browser;
+import support.PlantedBrokers;
 import support.PlantedEvents;
 import support.PlantedRun;
 import support.TestCluster;
@@ -222,7 +225,7 @@ class HeadlineTest {
 
         planted.events.clear();
         planted.fault(19.3, 1, "kill").controller(19.4, -1, -1).events.forEach(run);
-        run.cluster(cluster(planted.ts(19.4), planted.ts(19.4)));
+        run.cluster(cluster(planted.ts(19.4), false));
         assertShows(
                 shown(), "verdict fail | The quorum is lost", "Waiting to see whether new writes are acknowledged.");
 
@@ -274,23 +277,42 @@ class HeadlineTest {
     @Test
     void aDashboardThatCameLateSaysSo() throws Exception {
         String since = "2026-11-23T12:00:03.123456Z";
-        run.cluster(cluster(since + " or before", since));
+        run.cluster(cluster(since, true));
         String late = shown();
         assertShows(
                 late,
                 "verdict fail | The quorum is lost. 1 of 3 voters is responding.",
                 "frozen since before 12:00:03.123 UTC, when this dashboard started");
-        run.cluster(cluster(since, since));
+        run.cluster(cluster(since, false));
         assertShows(shown(), "frozen since 12:00:03.123 UTC.");
     }
 
-    static Map<String, Object> cluster(String leaderless, String frozenSince) {
+    @Test
+    void aVoterThatNeverFetchedHasNoLag() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+                Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
+            brokers.lastFetchMs.put(1, -1L);
+            WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), any -> true);
+            ClusterView view = new ClusterView();
+            view.voters(admin.describeMetadataQuorum().quorumInfo().get());
+
+            List<?> nodes = (List<?>) view.forPage(seen).get("nodes");
+
+            assertEquals(
+                    List.of(false, true, true),
+                    nodes.stream()
+                            .map(node -> ((Map<?, ?>) node).containsKey("lag"))
+                            .toList());
+        }
+    }
+
+    static Map<String, Object> cluster(String frozenSince, boolean mayBeEarlier) {
         Node one = new Node(1, "localhost", 29192);
         WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
                 Cli.timestamp(),
-                new WatchIsr.Quorum(-1, -1, leaderless, frozenSince, null),
+                new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.parse(frozenSince), mayBeEarlier),
                 List.of(1, 2, 3),
-                new TreeMap<>(Map.of(1, "answers", 2, "refuses", 3, "refuses")),
+                new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES)),
                 Set.of(),
                 Map.of("t", List.of(new TopicPartitionInfo(0, one, List.of(one), List.of(one)))));
         Map<String, Object> cluster = new LinkedHashMap<>(new ClusterView().forPage(seen));

@@ -162,7 +162,7 @@ class PageStatesTest {
         PlantedRun frozen = new PlantedRun(start, language).boot("default", "all", 0);
         frozen.writes(8).kill(1, 9).loseQuorum(2);
         ReportRun quorumLost = frozen.toLiveRun();
-        quorumLost.cluster(HeadlineTest.cluster(frozen.ts(26.5), frozen.ts(26.5)));
+        quorumLost.cluster(HeadlineTest.cluster(frozen.ts(26.5), false));
         return Map.of("writes blocked", blocked, "quorum lost", quorumLost);
     }
 

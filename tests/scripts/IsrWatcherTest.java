@@ -1,0 +1,103 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import scripts.WatchIsr.Snapshot;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests the engine of watch-isr. The mock brokers have one topic with nine replicas. */
+class IsrWatcherTest {
+    private PlantedBrokers brokers;
+    private WatchIsr.Watcher watcher;
+
+    @BeforeEach
+    void startBrokers() throws Exception {
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+        var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(20), true);
+        watcher = new WatchIsr.Watcher(() -> brokers.clients(WatchIsr.Clients::new), settings);
+    }
+
+    @AfterEach
+    void stopBrokers() throws Exception {
+        brokers.close();
+    }
+
+    private Snapshot await(WatchIsr.Until condition) throws Exception {
+        return watcher.await(condition, TestCluster.PATIENCE, new WatchIsr.Listener() {});
+    }
+
+    @Test
+    void reportsAShrinkingIsrAsAChange() throws Exception {
+        List<Integer> counts = new ArrayList<>();
+        var listener = new WatchIsr.Listener() {
+            @Override
+            public void onChange(Snapshot before, Snapshot now) {
+                counts.add(now.total().inSync());
+                brokers.isr = List.of(1, 2);
+            }
+        };
+
+        Snapshot last = watcher.await(WatchIsr.Until.UNDER_REPLICATED, TestCluster.PATIENCE, listener);
+
+        assertEquals(List.of(9, 6), List.of(counts.get(0), counts.get(counts.size() - 1)));
+        assertEquals(new WatchIsr.ReplicaCounts(3, 3, 3, 6, 9), last.total());
+    }
+
+    @Test
+    void aFullIsrWithADeadBrokerIsNotInSync() throws Exception {
+        brokers.portOfThird = OptionalInt.of(1);
+
+        Snapshot now = watcher.snapshot();
+
+        assertEquals(9, now.total().inSync());
+        assertEquals(WatchIsr.Port.REFUSES, now.nodes().get(3));
+        assertFalse(WatchIsr.Until.IN_SYNC.test(now));
+    }
+
+    @Test
+    void aMissingPermissionIsNotALostQuorum() throws Exception {
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+
+        assertEquals(
+                WatchIsr.Status.DENIED, await(WatchIsr.Until.IN_SYNC).quorum().status());
+    }
+
+    @Test
+    void onlyAClusterWithAnAuthorizerMayHideTopics() throws Exception {
+        Snapshot now = await(WatchIsr.Until.IN_SYNC);
+        assertTrue(watcher.mayHideTopics(now), "the broker doesn't report whether it has an authorizer");
+
+        brokers.settings.put("authorizer.class.name", "");
+        assertFalse(watcher.mayHideTopics(now));
+
+        brokers.settings.put("authorizer.class.name", "StandardAuthorizer");
+        assertTrue(watcher.mayHideTopics(now));
+    }
+
+    @Test
+    void aChangeContinuesOnTheNextLineOfANarrowTerminal() throws Exception {
+        Snapshot before = await(WatchIsr.Until.IN_SYNC);
+        brokers.fenced = Set.of(3);
+        brokers.isr = List.of(1, 2);
+
+        List<String> lines = WatchIsr.news(before, await(WatchIsr.Until.UNDER_REPLICATED), 59);
+
+        assertEquals(
+                List.of("broker 3 left 3 ISRs | in-sync replicas 6 of 9", "brokers 1,2 | URP 3"),
+                lines.stream()
+                        .map(line -> line.substring("12:00:00.000 ".length()))
+                        .toList());
+    }
+}

@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.*;
 import picocli.CommandLine.Parameters;
+import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.Standalone;
@@ -63,10 +64,10 @@ public class Completion implements Callable<Integer> {
     What what;
 
     @Mixin
-    KillNode.Common common = new KillNode.Common();
+    Cli.Common common = new Cli.Common();
 
-    @Mixin
-    KillNode.Runtimes runtimes = new KillNode.Runtimes(common);
+    @Mixin(name = KillNode.AccessOptions.HEADING)
+    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -101,7 +102,7 @@ public class Completion implements Callable<Integer> {
     // ---- What there is now ----
 
     private Collection<String> names() throws Exception {
-        long limitMs = 2 * common.timeout.toMillis(); // classes have to be loaded, too
+        long limitMs = 2 * common.options.timeout.toMillis(); // classes have to be loaded, too
         FutureTask<Collection<String>> asking = new FutureTask<>(() -> what == What.NODES ? nodes() : topics());
         Thread thread = new Thread(asking, "names");
         thread.setDaemon(true);
@@ -116,7 +117,8 @@ public class Completion implements Callable<Integer> {
     /** Returns numbers and names, as the runtime of the nodes knows them; of a cluster elsewhere, numbers. */
     private Collection<String> nodes() throws Exception {
         try {
-            return Standalone.call(() -> runtimes.choose().nodes()).stream()
+            KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access(), common).runtime();
+            return Standalone.call(runtime::nodes).stream()
                     .flatMap(n -> Stream.of("" + n.id(), n.name()))
                     .distinct()
                     .toList();

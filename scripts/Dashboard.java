@@ -26,6 +26,7 @@ import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.StandardStream;
@@ -157,11 +158,10 @@ public class Dashboard implements Callable<Integer> {
 
     /** Watches processes or containers, if they are this machine's. */
     private void watchNodes() throws Exception {
-        Nodes nodes = new Nodes();
-        nodes.common.embed(nodes, nowhere(), event -> {});
-        nodes.common.connectTo(explicitAddress(), common.options.commandConfig);
-        nodes.runtimes.dataDir = home.dataDir;
-        KillNode.NodeRuntime runtime = nodes.runtimes.choose();
+        Cli.Common connection = Connection.of("nodes", nowhere(), event -> {});
+        connection.connectTo(explicitAddress(), common.options.commandConfig);
+        var access = new KillNode.Access(KillNode.RuntimeKind.AUTO, home.dataDir, null, null);
+        KillNode.NodeRuntime runtime = new NodeControl(access, connection).runtime();
         while (true) {
             if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
             Thread.sleep(300);

@@ -23,14 +23,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InterruptException;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
-import scripts.lib.core.cli.Numbers;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
@@ -116,17 +114,10 @@ public class FailoverMatrix implements Callable<Integer> {
     boolean list;
 
     @Mixin
-    public KillNode.Common common = new KillNode.Common() {
-        @Override
-        protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
-            CommandLine line = super.commandLine(script, out, err);
-            Numbers.registerConverters(line); // kill-node has no option with a number
-            return line;
-        }
-    };
+    public Cli.Common common = new Cli.Common();
 
-    @Mixin
-    KillNode.Runtimes runtimes = new KillNode.Runtimes(common);
+    @Mixin(name = KillNode.AccessOptions.HEADING)
+    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
 
     private MatrixCluster cluster;
     private MatrixFolder folder;
@@ -177,7 +168,7 @@ public class FailoverMatrix implements Callable<Integer> {
         MatrixChoice.require(
                 givenTimeouts().size() == 1,
                 "With --programs, --timeouts accepts only one value. Choose either default or fast.");
-        MatrixCluster.requireNoneNamed(common, runtimes);
+        MatrixCluster.requireNoneNamed(common, accessOptions.access());
         ProgramMatrix matrix = new ProgramMatrix(choice);
         if (list) {
             matrix.listCombinations().forEach(common.out::println);
@@ -193,7 +184,7 @@ public class FailoverMatrix implements Callable<Integer> {
     private Terminal begin() {
         Terminal screen = Terminal.on(common.err);
         common.err = screen.above(common.err);
-        cluster = new MatrixCluster(common, runtimes, out);
+        cluster = new MatrixCluster(common, accessOptions.access(), out);
         cluster.testOwn(choice.program(), choice.word());
         return screen;
     }

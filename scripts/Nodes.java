@@ -19,6 +19,8 @@ import picocli.CommandLine.Mixin;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.embedded.LinkEvents;
 import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.cluster.runtime.NodeControl;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.NodeEvent;
@@ -36,10 +38,10 @@ import scripts.lib.core.events.NodeEvent;
                 + " the node's process or container, so it is accurate even if Kafka's metadata is out of date.")
 public class Nodes implements Callable<Integer> {
     @Mixin
-    KillNode.Common common = new KillNode.Common();
+    Cli.Common common = new Cli.Common();
 
-    @Mixin
-    KillNode.Runtimes runtimes = new KillNode.Runtimes(common);
+    @Mixin(name = KillNode.AccessOptions.HEADING)
+    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -53,19 +55,20 @@ public class Nodes implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        KillNode.NodeRuntime runtime = runtimes.choose();
+        KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access(), common).runtime();
         if (runtime.kind() != KillNode.RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
-        boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED && HiddenFaults.areHidden(runtimes.dataDir);
+        boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED
+                && HiddenFaults.areHidden(accessOptions.access().dataDir());
         if (isHidden) common.say(HiddenFaults.NOTICE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "NODE", "ADDRESS", "ROLES", "STATE")));
         for (KillNode.Target node : runtime.nodes()) {
-            String state = isHidden ? "unknown" : node.state();
+            String state = isHidden ? "unknown" : node.state().toString();
             common.emit(NodeEvent.ofRuntime(
                     node.id(), node.name(), state, node.host(), node.port(), node.roles(), runtime.name()));
             String address = node.port() < 0 ? "unknown" : Utils.formatAddress(node.host(), node.port());
             String roles = node.roles().isEmpty() ? "unknown" : node.roles();
             List<String> row = List.of("" + node.id(), node.name(), address, roles, state);
-            rows.add(row.stream().map(KillNode::printable).toList());
+            rows.add(row.stream().map(Cli::printable).toList());
         }
         if (!common.json) common.out.print(TextTable.of(rows, 5));
         if (runtime.kind() == KillNode.RuntimeKind.EMBEDDED && !isHidden) reportLinks();
@@ -74,7 +77,7 @@ public class Nodes implements Callable<Integer> {
 
     /** Reports the links between nodes that are cut or slow. */
     private void reportLinks() throws IOException {
-        Optional<LinkRules> rules = LinkRules.read(runtimes.dataDir);
+        Optional<LinkRules> rules = LinkRules.read(accessOptions.access().dataDir());
         if (rules.isEmpty()) return;
         rules.get().faultedLinks().forEach(link -> common.emit(LinkEvents.of(rules.get(), link)));
         if (!common.json) common.out.print(TextTable.of(rules.get().tableRows(), 2));

@@ -181,6 +181,7 @@
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
 //SOURCES ../lib/cluster/runtime/ExperimentCluster.java
+//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java

@@ -1,7 +1,6 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES ../FindController.java
 //SOURCES ../KillNode.java
-//SOURCES ../Nodes.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/outage/Division.java
@@ -96,13 +95,12 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
-//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/network/Link.java
-//SOURCES ../lib/cluster/network/LinkRouting.java
-//SOURCES ../lib/cluster/network/LinkRules.java
+//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
+//SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
@@ -131,9 +129,8 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java
-//SOURCES ../lib/core/events/LinkEvent.java
-//SOURCES ../lib/core/events/NodeEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java

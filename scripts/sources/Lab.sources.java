@@ -302,6 +302,7 @@
 //SOURCES ../lib/cluster/runtime/ContainerCluster.java
 //SOURCES ../lib/cluster/runtime/ExperimentCluster.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
+//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/Await.java

@@ -5,6 +5,7 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/cluster/network/LinkRouting.java
 //SOURCES ../lib/cluster/network/LinkRules.java
+//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
@@ -26,8 +27,11 @@
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
+//SOURCES ../lib/core/events/Event.java
+//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java

@@ -28,6 +28,7 @@
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/Tap.java
+//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
@@ -51,7 +52,10 @@
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
+//SOURCES ../lib/core/events/Event.java
+//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LinkEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java

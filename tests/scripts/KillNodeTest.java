@@ -17,6 +17,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import support.Terminal;
 import support.TestCluster;
@@ -36,7 +37,7 @@ class KillNodeTest {
     private static String filled(int id, String host, int port) {
         return KillNode.External.filled(
                 "ssh {host} stop {id} {name} {mode}",
-                new KillNode.Target(id, "kafka01", host, port, "broker", "unknown"),
+                new KillNode.Target(id, "kafka01", host, port, "broker", KillNode.State.UNKNOWN),
                 "kill");
     }
 
@@ -89,7 +90,7 @@ class KillNodeTest {
 
     @Test
     void aControllerWithoutAnAddressNeedsACommandWithoutIt() {
-        KillNode.Target unknown = new KillNode.Target(3000, "kafka3000", "", -1, "controller", "unknown");
+        KillNode.Target unknown = new KillNode.Target(3000, "kafka3000", "", -1, "controller", KillNode.State.UNKNOWN);
         assertEquals("stop 3000", KillNode.External.filled("stop {id}", unknown, "kill"));
         KillNode.Exit refused =
                 assertThrows(KillNode.Exit.class, () -> KillNode.External.filled("ssh {host}", unknown, "kill"));
@@ -100,12 +101,11 @@ class KillNodeTest {
 
     @Test
     void aNodeIsKnownByEachOfItsNames() throws Exception {
-        KillNode.Target second = new KillNode.Target(2, "kafka02", "localhost", 1, "broker", "running");
-        List<KillNode.Target> known = List.of(new KillNode.Target(1, "kafka01", "", 1, "", "running"), second);
+        KillNode.Target second = new KillNode.Target(2, "kafka02", "localhost", 1, "broker", KillNode.State.RUNNING);
+        List<KillNode.Target> known =
+                List.of(new KillNode.Target(1, "kafka01", "", 1, "", KillNode.State.RUNNING), second);
         for (String typed : List.of("2", "kafka02", "KAFKA02", "kafka2", "node2", "Node2")) {
-            KillNode script = new KillNode();
-            script.common.configure(script, TestCluster.quiet(), event -> {}, List.of(typed));
-            assertEquals(List.of(second), script.resolve(known), typed);
+            assertEquals(List.of(second), new KillNode.Selector(null, known).select(List.of(typed)), typed);
         }
     }
 
@@ -194,8 +194,8 @@ class KillNodeTest {
     }
 
     private static KillNode.Quorum quorum(int leader, List<Integer> alive, int... voters) {
-        List<KillNode.Target> targets = new ArrayList<>();
-        for (int id : voters) targets.add(KillNode.External.target(id, "h", 1, "controller"));
+        List<Node> targets =
+                Arrays.stream(voters).mapToObj(id -> new Node(id, "h", 1)).toList();
         return new KillNode.Quorum(targets, alive, leader);
     }
 
@@ -222,7 +222,7 @@ class KillNodeTest {
     }
 
     private static void quorum(KillNode.Quorum quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
-        KillNode.Effect effect = KillNode.quorumEffect(
+        KillNode.Effect effect = KillNode.Predictor.quorumEffect(
                 quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead));
         assertEquals(sentence, effect.sentence());
         assertEquals(isHarmful, effect.isHarmful());
@@ -258,7 +258,7 @@ class KillNodeTest {
         endingsByRule.forEach((rule, ending) -> {
             var links = KillNode.ImpactModel.LinkFaults.parse(List.of(rule));
             KillNode.Effect effect =
-                    KillNode.quorumEffect(combined(3).model(links).without(Set.of(3)));
+                    KillNode.Predictor.quorumEffect(combined(3).model(links).without(Set.of(3)));
 
             assertTrue(effect.isHarmful() && effect.sentence().endsWith(ending), effect.sentence());
         });
@@ -281,11 +281,9 @@ class KillNodeTest {
     @Test
     void theCommandThatUndoesItReachesTheSameNodes() {
         KillNode script = new KillNode();
-        script.common.configure(
-                script,
-                TestCluster.quiet(),
-                event -> {},
-                List.of(
+        script.runner()
+                .commandLine
+                .parseArgs(
                         "3",
                         "2",
                         "-b",
@@ -296,7 +294,7 @@ class KillNodeTest {
                         "--kill-command",
                         "false",
                         "--start-command",
-                        "ssh {host} 'sudo start'"));
+                        "ssh {host} 'sudo start'");
         String command = script.undoCommand(List.of(3, 2));
         assertTrue(command.startsWith("./jbang start-node 3 2 "), command);
         assertTrue(
@@ -312,7 +310,7 @@ class KillNodeTest {
     @Command(name = "stubborn")
     static class Stubborn implements Callable<Integer> {
         @Mixin
-        KillNode.Common common = new KillNode.Common();
+        Cli.Common common = new Cli.Common();
 
         @Override
         public Integer call() {
@@ -368,14 +366,12 @@ class KillNodeTest {
 
     @Test
     void aKafkaThatDoesNotListANodeIsNotThatNode() throws Exception {
-        KillNode script = new KillNode();
-        script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("3", "-b", "localhost:1"));
         try (ReachTest.Planted sevenAndEight = new ReachTest.Planted(ReachTest.Kind.LOST)) {
             int port = sevenAndEight.server.getLocalPort();
-            assertTrue(script.isAnother(KillNode.External.target(3, "localhost", port, "broker")));
-            assertFalse(script.isAnother(KillNode.External.target(7, "localhost", port, "broker")));
-            assertTrue(script.isGoneOrReplaced(KillNode.External.target(3, "localhost", port, "broker")));
-            assertFalse(script.isGoneOrReplaced(KillNode.External.target(7, "localhost", port, "broker")));
+            assertTrue(KillNode.External.target(new Node(3, "localhost", port), "broker")
+                    .isGone("PLAINTEXT"));
+            assertFalse(KillNode.External.target(new Node(7, "localhost", port), "broker")
+                    .isGone("PLAINTEXT"));
         }
     }
 }

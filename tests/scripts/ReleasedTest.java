@@ -118,17 +118,10 @@ class ReleasedTest {
 
     @Test
     void killNodeTakesNodesFromStdin() throws Exception {
-        KillNode script = new KillNode();
-        script.targets = List.of("-", "3");
-        List<KillNode.Target> known = Stream.of(1, 2, 3)
-                .map(id -> KillNode.External.target(id, "", -1, ""))
-                .toList();
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream("2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
         try {
-            assertEquals(
-                    List.of(2, 1, 3),
-                    script.resolve(known).stream().map(KillNode.Target::id).toList());
+            assertEquals(List.of("2", "kafka01", "3"), KillNode.readTargets(List.of("-", "3")));
         } finally {
             System.setIn(before);
         }

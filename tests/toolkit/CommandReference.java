@@ -34,6 +34,10 @@ final class CommandReference {
 
     private static final Pattern COMMON_OPTIONS = Pattern.compile("\nCommon options:\n(?: .*\n)+");
 
+    /** The standalone scripts list the common options last, in picocli's layout. */
+    private static final Pattern STANDALONE_COMMON_OPTIONS =
+            Pattern.compile("(?s)(\nConnection:\n)?  -b, --bootstrap-server=.*?(?=\nTerms|\\z)");
+
     /** This command connects to a cluster, so its help contains all common options. */
     private static final String COMMON_OPTIONS_SOURCE = "health";
 
@@ -87,6 +91,11 @@ final class CommandReference {
 
     /** Keeps the section if it contains a line that the shared section lacks, so that the page omits no option. */
     private static String withoutCommonOptions(String help, String commonOptions) {
+        Matcher standalone = STANDALONE_COMMON_OPTIONS.matcher(help);
+        if (standalone.find()) {
+            return standalone.replaceFirst("");
+        }
+
         String section = commonOptionsIn(help);
         boolean isShared =
                 commonOptions.lines().toList().containsAll(section.lines().toList());

@@ -100,7 +100,7 @@ public final class ClusterView {
         node.put("port", seen.nodes().get(id).toString());
         node.put("broker", seen.brokers().contains(id) ? "unfenced" : "fenced");
         node.put("address", target == null ? null : target.host() + ":" + target.port());
-        node.put("state", target == null ? null : target.state());
+        node.put("state", target == null ? null : target.state().toString());
         return node;
     }
 

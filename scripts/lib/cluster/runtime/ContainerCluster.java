@@ -6,11 +6,13 @@ package scripts.lib.cluster.runtime;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Standalone;
@@ -34,8 +36,8 @@ public class ContainerCluster extends ExperimentCluster {
     /** Returns what runs: the containers if one of them is up, else the processes. */
     public static KillNode.RuntimeKind orProcesses() throws InterruptedException {
         try {
-            boolean isUp = Standalone.call(KillNode::containers).stream()
-                    .anyMatch(n -> !n.state().equals("down"));
+            boolean isUp =
+                    Standalone.call(KillNode::containers).stream().anyMatch(n -> n.state() != KillNode.State.DOWN);
             return isUp ? KillNode.RuntimeKind.DOCKER : KillNode.RuntimeKind.EMBEDDED;
         } catch (Cli.Exit noEngine) {
             return KillNode.RuntimeKind.EMBEDDED;
@@ -76,7 +78,7 @@ public class ContainerCluster extends ExperimentCluster {
         common.useOnly(Cli.Common.LAB_NODES, common.options.commandConfig);
         unpack();
         List<KillNode.Target> before = KillNode.containers();
-        found = before.stream().anyMatch(n -> !n.state().equals("down"));
+        found = before.stream().anyMatch(n -> n.state() != KillNode.State.DOWN);
         if (!before.isEmpty() && settings.timeouts().isPresent()) requireSameTimeouts();
         if (!before.isEmpty() && before.stream().allMatch(KillNode.Target::isRunning)) {
             up = true;
@@ -104,7 +106,7 @@ public class ContainerCluster extends ExperimentCluster {
 
     private void requireWhole(List<KillNode.Target> before) {
         for (KillNode.Target n : before) {
-            if (List.of("paused", "disconnected").contains(n.state())) {
+            if (List.of(KillNode.State.PAUSED, KillNode.State.DISCONNECTED).contains(n.state())) {
                 throw new Cli.Exit(Cli.REFUSED, words.text("containers.broken", n.name(), n.state(), n.id()));
             }
         }
@@ -113,8 +115,7 @@ public class ContainerCluster extends ExperimentCluster {
     private void requirePorts(List<KillNode.Target> before) {
         for (int id : NodeSpec.IDS) {
             int port = NodeSpec.clientPort(id);
-            boolean runs =
-                    before.stream().anyMatch(n -> n.id() == id && !n.state().equals("down"));
+            boolean runs = before.stream().anyMatch(n -> n.id() == id && n.state() != KillNode.State.DOWN);
             if (!runs && LocalNode.isOpen(port)) {
                 String who = PortOwner.describe(port);
                 throw new Cli.Exit(1, words.text("containers.port", port, NodeSpec.name(id), who));
@@ -142,13 +143,13 @@ public class ContainerCluster extends ExperimentCluster {
     /** Also names the nodes that the lab has ended itself: their containers look the same. */
     @Override
     public Map<String, String> failures() throws Exception {
-        Map<Integer, String> states = states();
+        Map<Integer, KillNode.State> states = states();
         Map<String, String> failures = new LinkedHashMap<>();
         for (int id : roles().nodes()) {
             String name = NodeSpec.name(id);
             if (!states.containsKey(id)) {
                 failures.put(name, words.text("node.removed", name));
-            } else if (states.get(id).equals("down")) {
+            } else if (states.get(id) == KillNode.State.DOWN) {
                 failures.put(name, whyEnded(name));
             }
         }
@@ -164,7 +165,7 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     /** Returns what kill-node says of each node that has a container. */
-    Map<Integer, String> states() throws InterruptedException {
+    Map<Integer, KillNode.State> states() throws InterruptedException {
         return KillNode.containers().stream().collect(Collectors.toMap(KillNode.Target::id, KillNode.Target::state));
     }
 
@@ -218,8 +219,8 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     @Override
-    protected void selectRuntime(KillNode.Runtimes runtimes) {
-        runtimes.where = KillNode.RuntimeKind.DOCKER;
+    protected KillNode.Access access() {
+        return new KillNode.Access(KillNode.RuntimeKind.DOCKER, NodesFolder.defaultDataDir(), null, null);
     }
 
     @Override
@@ -255,11 +256,8 @@ public class ContainerCluster extends ExperimentCluster {
     /** A paused container could not end. */
     private void unpause() throws Exception {
         for (KillNode.Target n : KillNode.containers()) {
-            if (n.state().equals("paused")) {
-                KillNode script = killNode(List.of("" + n.id()));
-                script.restore = true;
-                script.noWait = true;
-                script.call();
+            if (n.state() == KillNode.State.PAUSED) {
+                control().restore(List.of(n.id()), ConcurrentHashMap.newKeySet());
             }
         }
     }

@@ -22,6 +22,7 @@ import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.RunLock;
 
@@ -229,8 +230,8 @@ public abstract class ExperimentCluster {
     /** Leaves it to the user, with what a change has stopped that was interrupted. */
     public void leave() throws Exception {}
 
-    /** Tells kill-node how to reach the nodes. */
-    protected abstract void selectRuntime(KillNode.Runtimes runtimes);
+    /** Returns how kill-node reaches the nodes. */
+    protected abstract KillNode.Access access();
 
     /** Returns the options that have a value. */
     public static List<String> options(Object... namesAndValues) {
@@ -256,17 +257,27 @@ public abstract class ExperimentCluster {
 
     /** Returns what knows its nodes' processes or containers. */
     public KillNode.NodeRuntime nodeRuntime() throws Exception {
-        return killNode(List.of("all")).runtime();
+        return control().runtime();
     }
 
-    /** Returns a kill-node for these targets, which are node IDs, names or roles. */
-    public KillNode killNode(List<String> targets) {
-        KillNode script = new KillNode();
-        script.common.embed(script, err(), common.listener);
-        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
-        selectRuntime(script.runtimes);
-        script.targets = targets;
-        return script;
+    public NodeControl control() throws Exception {
+        return new NodeControl(access(), connection("kill-node", err(), common.listener));
+    }
+
+    /** Returns the command with which the user can restore these nodes. */
+    public String restoreCommand(List<Integer> nodes) {
+        KillNode.Access access = access();
+        List<String> arguments =
+                new ArrayList<>(nodes.stream().map(String::valueOf).toList());
+        arguments.addAll(options("--bootstrap-server", common.options.bootstrapServer));
+        arguments.addAll(options("--command-config", common.options.commandConfig));
+        arguments.addAll(
+                switch (access.kind()) {
+                    case EMBEDDED -> options("--runtime", access.kind(), "--data-dir", access.dataDir());
+                    case DOCKER -> options("--runtime", access.kind());
+                    case AUTO, EXTERNAL -> options("--start-command", access.startCommand());
+                });
+        return Invocation.command("start-node", arguments);
     }
 
     /** Passes an event of the experiment itself to the listener. */

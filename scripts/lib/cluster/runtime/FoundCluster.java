@@ -55,14 +55,11 @@ public final class FoundCluster extends ExperimentCluster {
     }
 
     @Override
-    protected void selectRuntime(KillNode.Runtimes runtimes) {
-        if (isExternal()) {
-            runtimes.killCommand = settings.killCommand();
-            runtimes.startCommand = settings.startCommand();
-        } else {
-            runtimes.where = settings.runtime();
-            runtimes.dataDir = settings.dataDir();
-        }
+    protected KillNode.Access access() {
+        return isExternal()
+                ? new KillNode.Access(
+                        settings.runtime(), settings.dataDir(), settings.killCommand(), settings.startCommand())
+                : new KillNode.Access(settings.runtime(), settings.dataDir(), null, null);
     }
 
     @Override

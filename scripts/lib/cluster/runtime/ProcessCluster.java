@@ -305,9 +305,8 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     @Override
-    protected void selectRuntime(KillNode.Runtimes runtimes) {
-        runtimes.where = KillNode.RuntimeKind.EMBEDDED;
-        runtimes.dataDir = settings.dataDir();
+    protected KillNode.Access access() {
+        return new KillNode.Access(KillNode.RuntimeKind.EMBEDDED, settings.dataDir(), null, null);
     }
 
     @Override

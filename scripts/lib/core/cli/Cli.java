@@ -174,6 +174,12 @@ public class Cli extends ExitCodes {
             writer.execute(() -> write(event));
         }
 
+        /** Emits an event on behalf of another command, whose engine this command has called. */
+        public synchronized void emitAs(String source, Record fields) {
+            Map<String, Object> event = newEvent(source, fields);
+            writer.execute(() -> write(event));
+        }
+
         private void write(Map<String, Object> event) {
             listener.accept(event);
             try {

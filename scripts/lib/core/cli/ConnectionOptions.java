@@ -71,6 +71,12 @@ public class ConnectionOptions {
         }
     }
 
+    public void useUnlessClusterIsNamed(Path clientFile) {
+        if (commandConfig == null && bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+            commandConfig = clientFile;
+        }
+    }
+
     public boolean hasExplicitAddress() {
         return spec.commandLine().getParseResult().hasMatchedOption("-b");
     }

@@ -45,17 +45,18 @@ public final class Failures {
 
     /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
     public static String reason(Throwable e) {
-        if (e.getCause() != null) {
-            return reason(e.getCause());
-        }
-
-        String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-        String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+        Throwable root = rootCause(e);
+        String message = root instanceof FileSystemException file ? file.getReason() : root.getMessage();
+        String kind = root.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
         String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
         return message == null ? words : message;
     }
 
     private static String describe(Throwable e) {
-        return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+        return rootCause(e).getClass().getSimpleName() + ": " + rootCause(e).getMessage();
+    }
+
+    static Throwable rootCause(Throwable e) {
+        return e.getCause() == null ? e : rootCause(e.getCause());
     }
 }

@@ -97,6 +97,17 @@ public class Output {
         }
     }
 
+    /** Call this before a change that must not go unrecorded. */
+    public void requireWritableEvents() {
+        try {
+            if (events != null) {
+                Files.writeString(events.toPath(), "", CREATE, APPEND);
+            }
+        } catch (IOException e) {
+            throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
+        }
+    }
+
     public void publish(String event) throws IOException {
         if (json) {
             out.println(event);

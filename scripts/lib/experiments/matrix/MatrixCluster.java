@@ -21,6 +21,7 @@ import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
+import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
@@ -43,8 +44,8 @@ public final class MatrixCluster {
     private static final List<String> TOPICS = List.of(MatrixFolder.TOPIC);
 
     private final Messages words = Messages.of("en", ExperimentCluster.MESSAGES);
-    private final KillNode.Common common;
-    private final KillNode.Runtimes runtimes;
+    private final Cli.Common common;
+    private final KillNode.Access access;
     private final Path run;
     private final Interrupts interrupts = new Interrupts(this::nameCleanup, this::nameUndone);
     private boolean keepsEligibleLeaders;
@@ -64,11 +65,11 @@ public final class MatrixCluster {
     Faults faults;
 
     /** @param run the folder of the matrix */
-    public MatrixCluster(KillNode.Common common, KillNode.Runtimes runtimes, Path run) {
+    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run) {
         this.common = common;
-        this.runtimes = runtimes;
+        this.access = access;
         this.run = run.toAbsolutePath().normalize();
-        common.patience = KillNode.undoPatience(common.timeout);
+        common.patience = KillNode.undoPatience(common.options.timeout);
     }
 
     /** @param said how the program says that a record is stored */
@@ -108,14 +109,13 @@ public final class MatrixCluster {
     /** Returns the runtime that has a living node, or is named. */
     public Optional<KillNode.NodeRuntime> find() throws Exception {
         try {
-            KillNode.NodeRuntime runtime = Standalone.call(runtimes::choose);
-            boolean lives = Standalone.call(runtime::nodes).stream()
-                    .anyMatch(node -> !node.state().equals("down"));
+            KillNode.NodeRuntime runtime = new NodeControl(access, common).runtime();
+            boolean lives = !KillNode.Target.areAllDown(Standalone.call(runtime::nodes));
             if (runtime.kind() == KillNode.RuntimeKind.EXTERNAL || lives) return Optional.of(runtime);
         } catch (Cli.Exit e) {
-            if (e.code != Cli.UNREACHABLE || !MAY_BE_STARTED.contains(runtimes.where)) throw e;
+            if (e.code != Cli.UNREACHABLE || !MAY_BE_STARTED.contains(access.kind())) throw e;
         }
-        if (MAY_BE_STARTED.contains(runtimes.where)) return Optional.empty();
+        if (MAY_BE_STARTED.contains(access.kind())) return Optional.empty();
         throw new Cli.Exit(
                 Cli.UNREACHABLE,
                 "All of the lab's containers are down. Start them with"
@@ -123,10 +123,10 @@ public final class MatrixCluster {
     }
 
     /** Refuses options that name a cluster: the programs of a list meet their faults on new ones. */
-    public static void requireNoneNamed(KillNode.Common common, KillNode.Runtimes runtimes) {
+    public static void requireNoneNamed(Cli.Common common, KillNode.Access access) {
         boolean isNamed = common.spec.commandLine().getParseResult().hasMatchedOption("-b");
         MatrixChoice.require(
-                !isNamed && MAY_BE_STARTED.contains(runtimes.where),
+                !isNamed && MAY_BE_STARTED.contains(access.kind()),
                 "--programs starts its own clusters. Remove the options that select an existing cluster, such as"
                         + " --bootstrap-server.");
     }
@@ -145,17 +145,15 @@ public final class MatrixCluster {
         }
 
         for (KillNode.Target node : runtime.nodes()) {
-            boolean unknown = node.state().equals("unknown");
-            boolean isBroken = unknown ? KillNode.isGone(node, common.protocol()) : !node.isRunning();
-            if (isBroken) {
-                String state = unknown ? " isn't responding" : " is " + node.state();
+            if (node.isGone(common.protocol())) {
+                String state = node.state() == KillNode.State.UNKNOWN ? " isn't responding" : " is " + node.state();
                 throw new Cli.Exit(
                         Cli.REFUSED,
                         node.name() + state + ", but each run must start with a healthy cluster. Run"
                                 + " './jbang start-node all' first.");
             }
         }
-        begin(new FoundCluster(settings(runtime.kind(), Optional.empty(), runtimes.dataDir), connection(), words));
+        begin(new FoundCluster(settings(runtime.kind(), Optional.empty(), access.dataDir()), connection(), words));
     }
 
     /** Names the cluster whose nodes will be broken, and on a terminal leaves time to think better of it. */
@@ -180,7 +178,7 @@ public final class MatrixCluster {
         requireTopicDeletion();
 
         common.say("Starting three nodes with %s timeouts ...", timeouts);
-        Path folder = runtimes.dataDir.toAbsolutePath().resolveSibling("matrix");
+        Path folder = access.dataDir().toAbsolutePath().resolveSibling("matrix");
         ExperimentCluster.Settings settings = settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), folder);
         ExperimentCluster own = new ProcessCluster(settings, Set.of(), connection(), words);
         if (hasLinks) own.needLinks();
@@ -190,12 +188,12 @@ public final class MatrixCluster {
 
     private ExperimentCluster.Settings settings(KillNode.RuntimeKind kind, Optional<Timeouts> timeouts, Path dataDir) {
         return new ExperimentCluster.Settings(
-                kind, timeouts, dataDir, runtimes.killCommand, runtimes.startCommand, run);
+                kind, timeouts, dataDir, access.killCommand(), access.startCommand(), run);
     }
 
     private Cli.Common connection() {
-        List<String> options =
-                ExperimentCluster.options("-b", common.bootstrapServer, "--command-config", common.commandConfig);
+        List<String> options = ExperimentCluster.options(
+                "-b", common.options.bootstrapServer, "--command-config", common.options.commandConfig);
         return Connection.of(common.spec.name(), common.err, common.listener, options);
     }
 

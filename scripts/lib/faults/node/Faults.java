@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,6 +29,7 @@ import scripts.KillNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
@@ -54,8 +56,8 @@ public class Faults {
     private final Map<Integer, FaultTask> revertsByNode = new ConcurrentHashMap<>();
 
     private final Set<Integer> touched = new HashSet<>();
-    /** What kill-node breaks just now: it notes a node before it breaks it. */
-    private volatile List<KillNode.Target> breaking = List.of();
+    /** Returns the nodes of a fault that is in progress. */
+    private volatile Supplier<List<KillNode.Target>> breaking = List::of;
 
     /** @param topics of the experiment, or their beginnings: with others, the power is not cut */
     public Faults(ExperimentCluster cluster, List<String> topics) {
@@ -74,7 +76,7 @@ public class Faults {
     public List<Integer> broken() {
         synchronized (broken) {
             Set<Integer> all = new LinkedHashSet<>(broken);
-            breaking.forEach(node -> all.add(node.id()));
+            breaking.get().forEach(node -> all.add(node.id()));
             return List.copyOf(all);
         }
     }
@@ -172,33 +174,29 @@ public class Faults {
     }
 
     private List<KillNode.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
-        KillNode script = cluster.killNode(List.of(target));
-        script.mode = KillNode.Mode.valueOf(signal.name());
-        script.force = true;
+        var fault = new KillNode.Fault(List.of(target), KillNode.Mode.valueOf(signal.name()), true);
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
         AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());
-        if (forecast != null) {
-            script.forecast = forecast.andThen(effects -> signalledAt.set(Instant.now()));
-        }
+        var timedForecast = forecast == null ? null : forecast.andThen(effects -> signalledAt.set(Instant.now()));
 
-        KillNode.NodeRuntime runtime = script.runtime();
-        breaking = script.broken;
+        NodeControl control = cluster.control();
+        breaking = control.injector()::affected;
         try {
-            return script.breakNodes(runtime);
-        } catch (Exception e) {
+            return control.inject(fault, timedForecast);
+        } catch (Cli.Exit e) {
             // A shutdown that times out is still a fault, but kill-node reports a fault only once it is complete.
-            if (signal == ClusterSite.Signal.STOP
-                    && !script.broken.isEmpty()
-                    && cluster.common.exit(e).code == Cli.MISSED) {
-                KillNode.Target node = script.broken.get(script.broken.size() - 1);
-                cluster.emit(new FaultEvent(
-                        node.id(), node.name(), script.mode.toString(), runtime.name(), signalledAt.get()));
+            List<KillNode.Target> affected = control.injector().affected();
+            if (signal == ClusterSite.Signal.STOP && !affected.isEmpty() && e.code == Cli.MISSED) {
+                KillNode.Target node = affected.get(affected.size() - 1);
+                String runtime = control.runtime().name();
+                cluster.emit(
+                        new FaultEvent(node.id(), node.name(), fault.mode().toString(), runtime, signalledAt.get()));
             }
             throw e;
         } finally {
-            script.broken.forEach(node -> addBroken(node.id()));
-            breaking = List.of();
+            control.injector().affected().forEach(node -> addBroken(node.id()));
+            breaking = () -> List.of();
         }
     }
 
@@ -255,29 +253,31 @@ public class Faults {
     }
 
     private void restore(List<Integer> ids, boolean awaitsCluster, Consumer<Set<Integer>> report) throws Exception {
-        KillNode script = cluster.killNode(ids.stream()
-                .filter(id -> !revertsByNode.containsKey(id))
-                .map(String::valueOf)
-                .toList());
+        List<Integer> signalled =
+                ids.stream().filter(id -> !revertsByNode.containsKey(id)).toList();
+        Set<Integer> restored = ConcurrentHashMap.newKeySet();
         try {
             for (int id : ids) {
                 if (revertsByNode.containsKey(id)) {
                     revertsByNode.get(id).run();
                     revertsByNode.remove(id);
-                    script.restored.add(id);
+                    restored.add(id);
                 }
             }
 
-            if (!script.targets.isEmpty()) {
-                script.restore = true;
-                KillNode.NodeRuntime runtime = script.runtime();
-                script.noWait = !awaitsCluster || runtime.nodes().stream().anyMatch(node -> !ids.contains(node.id()));
-                script.restoreNodes(runtime);
+            if (!signalled.isEmpty()) {
+                NodeControl control = cluster.control();
+                boolean waits =
+                        awaitsCluster && control.runtime().nodes().stream().allMatch(node -> ids.contains(node.id()));
+                List<KillNode.Target> nodes = control.restore(signalled, restored);
+                if (waits) {
+                    control.injector().awaitResponses(nodes);
+                }
             }
             ids.forEach(broken::remove);
         } finally {
-            broken.removeAll(script.restored);
-            report.accept(script.restored);
+            broken.removeAll(restored);
+            report.accept(restored);
         }
     }
 
@@ -286,7 +286,7 @@ public class Faults {
         List<Integer> left = broken();
         if (!left.isEmpty()) {
             String names = String.join(", ", left.stream().map(NodeSpec::name).toList());
-            String command = cluster.killNode(List.of("all")).undoCommand(left);
+            String command = cluster.restoreCommand(left);
             cluster.common.say("%s", cluster.words.text("ended.not-started", names, command));
         }
         if (!links.faultedLinks().isEmpty()) cluster.common.say("%s", cluster.words.text("ended.links"));
@@ -294,8 +294,7 @@ public class Faults {
 
     /** Returns the node that a role stands for now, in the words of kill-node. */
     public int idOf(String target) throws Exception {
-        KillNode script = cluster.killNode(List.of(target));
-        return script.resolve(script.runtime().nodes()).get(0).id();
+        return cluster.control().injector().resolve(List.of(target)).get(0).id();
     }
 
     public KillNode.Target node(int id) throws Exception {

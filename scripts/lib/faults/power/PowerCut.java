@@ -12,6 +12,7 @@ import scripts.lib.cluster.embedded.DataLock;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.os.OwnFiles;
@@ -26,7 +27,7 @@ public final class PowerCut {
     private final LocalCluster cluster;
     private final CutOptions options;
     private final Cli.Common common;
-    private KillNode kill;
+    private NodeControl control;
     /** As that of kill-node. */
     public Consumer<List<KillNode.Effect>> forecast;
 
@@ -58,9 +59,11 @@ public final class PowerCut {
 
     /** Returns the ids of the nodes that were killed, or were being killed when an interrupt came. */
     public List<Integer> broken() {
-        return kill == null
+        return control == null
                 ? List.of()
-                : kill.broken.stream().map(KillNode.Target::id).toList();
+                : control.injector().affected().stream()
+                        .map(KillNode.Target::id)
+                        .toList();
     }
 
     // ---- The cut ----
@@ -71,19 +74,25 @@ public final class PowerCut {
         requireRunning();
         Map<String, FlushPolicy> policies;
         cluster.connect(common);
-        try (Admin admin = common.admin(KillNode.IMPATIENT)) {
+        try (Admin admin = common.clients().admin(KillNode.SHORT_TIMEOUTS)) {
             policies = FlushPolicy.ofTopics(admin); // now, since the dead do not answer
         }
         requireOnly(options.onlyTopics, policies.keySet());
-        kill = killNode();
-        KillNode.NodeRuntime runtime = kill.runtime();
-        if (options.dryRun) preview(kill.resolve(runtime.nodes()), policies);
-        List<KillNode.Done> dead = new ArrayList<>();
+
+        var fault = new KillNode.Fault(KillNode.readTargets(nodesOrRoles()), KillNode.Mode.KILL, options.force);
+        control = new NodeControl(
+                new KillNode.Access(KillNode.RuntimeKind.EMBEDDED, cluster.dataDir, null, null), common);
+        if (options.dryRun) {
+            KillNode.Plan plan = control.injector().plan(fault);
+            preview(plan.nodes(), policies);
+            KillNode.describeDryRun(plan).forEach(common::say);
+            return List.of();
+        }
+
         try {
-            dead.addAll(kill.breakNodes(runtime));
-            return cut(dead, policies);
+            return cut(control.inject(fault, forecast), policies);
         } catch (Exception e) {
-            kill.broken.forEach(node -> common.say("%s", stateOf(cluster.node(node.id()))));
+            control.injector().affected().forEach(node -> common.say("%s", stateOf(cluster.node(node.id()))));
             throw e instanceof IOException unwritten ? OwnFiles.unwritable(cluster.dataDir, unwritten) : e;
         }
     }
@@ -127,26 +136,6 @@ public final class PowerCut {
     private static String stateOf(LocalNode node) {
         String state = node.process().isEmpty() ? "down" : "running";
         return node.name + " is " + state + ", and " + new DiskCut(node).state().sentence + ".";
-    }
-
-    private KillNode killNode() {
-        KillNode script = new KillNode();
-        script.common.embed(script, common.err, common.listener);
-        script.common.connectTo(common.options.bootstrapServer, common.options.commandConfig);
-        script.common.timeout = common.options.timeout;
-        script.common.events = common.events;
-        script.common.json = common.json;
-        if (common.json) {
-            script.common.out = common.out;
-        }
-
-        script.runtimes.where = KillNode.RuntimeKind.EMBEDDED;
-        script.runtimes.dataDir = cluster.dataDir;
-        script.targets = nodesOrRoles();
-        script.dryRun = options.dryRun;
-        script.force = options.force;
-        script.forecast = forecast;
-        return script;
     }
 
     /** Returns what kill-node takes: it does not know the racks. */

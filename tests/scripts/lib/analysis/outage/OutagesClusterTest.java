@@ -76,17 +76,10 @@ class OutagesClusterTest {
     }
 
     private void node(String... args) {
-        KillNode script = new KillNode();
-        script.common.configure(
-                script,
-                TestCluster.quiet(),
-                events::add,
-                List.of(TestCluster.with(
-                        args, "--data-dir", TestCluster.DATA, TestCluster.PATIENT, "-b", Cli.Common.LAB_NODES)));
-        assertDoesNotThrow(() -> {
-            if (List.of(args).contains("--restore")) script.restoreNodes(script.runtime());
-            else script.breakNodes(script.runtime());
-        });
+        String[] all = TestCluster.with(
+                args, "--json", "--data-dir", TestCluster.DATA, TestCluster.PATIENT, "-b", Cli.Common.LAB_NODES);
+        assertDoesNotThrow(() ->
+                events.addAll(TestCluster.run(KillNode::run, all).exits(Cli.OK).events()));
     }
 
     /** Returns when the election was won, according to the winner's own log. */

@@ -294,18 +294,7 @@ public class NodeFileTest {
 
     /** Breaks the node without the cluster, which kill-node would ask for the impact. */
     private void fault(KillNode.Mode mode) throws Exception {
-        KillNode script = new KillNode();
-        script.common.configure(
-                script,
-                TestCluster.quiet(),
-                event -> {},
-                List.of(
-                        "1",
-                        "--runtime",
-                        "embedded",
-                        "--data-dir",
-                        temp.resolve("cluster").toString()));
-        KillNode.NodeRuntime runtime = script.runtime();
+        KillNode.NodeRuntime runtime = new KillNode.Embedded(temp.resolve("cluster"), TestCluster.PATIENCE);
         runtime.fault(runtime.nodes().get(0), mode);
     }
 

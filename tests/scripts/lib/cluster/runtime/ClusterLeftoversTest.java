@@ -165,11 +165,12 @@ class ClusterLeftoversTest {
     @Test
     void aContainerThatSomebodyElseEndedIsToldFromABrokenOne() throws Exception {
         ProcessCluster cluster = cluster();
-        Map<Integer, String> states = new HashMap<>(Map.of(1, "down", 2, "running", 3, "down"));
+        Map<Integer, KillNode.State> states =
+                new HashMap<>(Map.of(1, KillNode.State.DOWN, 2, KillNode.State.RUNNING, 3, KillNode.State.DOWN));
         Map<String, String> ends = new HashMap<>(Map.of("kafka01", "137 false", "kafka03", "137 false"));
         ContainerCluster containers = new ContainerCluster(cluster.settings, cluster.common, cluster.words) {
             @Override
-            Map<Integer, String> states() {
+            Map<Integer, KillNode.State> states() {
                 return states;
             }
 

@@ -59,6 +59,9 @@ class HelpLayoutTest {
         @Option(names = "--secret", hidden = true, description = "Hidden.")
         boolean secret;
 
+        @Mixin(name = "Nodes")
+        NodeOptions nodes = new NodeOptions();
+
         @Mixin
         Foreign foreign = new Foreign();
 
@@ -66,13 +69,15 @@ class HelpLayoutTest {
         boolean continues;
     }
 
-    /** Uses the copy of the annotation in a standalone script. */
-    static class Foreign {
-        @KillNode.HelpLayout.Group("Nodes")
+    /** Options that come from a standalone script are grouped by the name of their mixin. */
+    static class NodeOptions {
         @Option(names = "--node", paramLabel = "ID", description = "The node.")
         int node;
+    }
 
-        @KillNode.HelpLayout.Group("Output")
+    static class Foreign {
+
+        @HelpLayout.Group("Output")
         @Option(names = "--quiet", description = "Print less.")
         boolean quiet;
     }

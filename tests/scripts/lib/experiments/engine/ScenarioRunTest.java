@@ -144,7 +144,9 @@ class ScenarioRunTest {
         public void up(Consumer<String> report) {}
 
         @Override
-        protected void selectRuntime(KillNode.Runtimes runtimes) {}
+        protected KillNode.Access access() {
+            throw new UnsupportedOperationException("This cluster has no nodes.");
+        }
 
         @Override
         protected void endAndDelete() {}

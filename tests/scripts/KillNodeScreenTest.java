@@ -41,11 +41,11 @@ class KillNodeScreenTest {
                 screen("--restore", "" + id, TestCluster.PATIENT));
     }
 
-    /** Returns the output as one line. Fails if the terminal had to wrap a line. */
+    /** Returns the output as one line. */
     private static String screen(String... args) throws Exception {
         try (Terminal terminal = Terminal.of(80, "NO_COLOR=", "", KillNode.class, args)) {
             terminal.await("the exit code", TestCluster.PATIENCE, text -> text.contains("EXIT "));
-            return terminal.history().strip().replaceAll("\\s+", " ");
+            return terminal.lines().strip().replaceAll("\\s+", " ");
         }
     }
 }

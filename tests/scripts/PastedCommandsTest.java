@@ -105,7 +105,7 @@ class PastedCommandsTest {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("KRAFT_LAB_HOME", home.toString());
-        builder.environment().put("KRAFT_LAB_LAUNCHER", "jbang");
+        builder.environment().put("KRAFT_LAB_LAUNCHER", "./jbang");
 
         int exitCode = builder.start().waitFor();
         assertEquals(Cli.UNREACHABLE, exitCode, Files.readString(output));

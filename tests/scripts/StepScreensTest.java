@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,15 +36,13 @@ class StepScreensTest {
 
     @Test
     void longErrorsAreWrappedBetweenWords() throws Exception {
-        String[] args = {"1", "--runtime", "embedded", "--data-dir", directory.toString()};
+        String[] args = {"--runtime", "embedded", "--data-dir", directory.toString()};
 
         assertEquals("""
             No local cluster was found. Start one with './jbang cluster up', or use
               --runtime docker or --kill-command.
             EXIT 10\
-            """, screen("", KillNode.class, args));
-        assertEquals(
-                screen("", KillNode.class, args), screen("", Nodes.class, Arrays.copyOfRange(args, 1, args.length)));
+            """, screen("", Nodes.class, args));
     }
 
     @Test

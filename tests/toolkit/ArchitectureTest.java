@@ -18,6 +18,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
 
 /** Enforces the layout that docs/developing.md describes. */
@@ -111,6 +113,28 @@ class ArchitectureTest {
     @Test
     void entryScriptsCatchOnlyTheLibrarysExitClass() throws IOException {
         assertEquals(List.of(), find(SCRIPTS, "catch \\([^)]*" + STANDALONE + "\\.Exit\\b"));
+    }
+
+    @Test
+    void otherCodeNeverRunsAStandaloneCommand() throws IOException {
+        Pattern command = Pattern.compile("new (" + STANDALONE + ")\\(|" + STANDALONE + "(\\.|::)(run|main)\\b");
+
+        assertEquals(List.of(), find(SCRIPTS, command, (file, match) -> !file.endsWith(match.group(1) + ".java")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTopic", "PerfTest", "FindController", "KillNode", "WatchIsr", "ResilientProducer"})
+    void anEngineNeitherParsesOptionsNorPrints(String script) throws IOException {
+        String source = Files.readString(SCRIPTS.resolve(script + ".java"));
+        String engine = source.split("// ---- The engine ----")[1].split("// ---- (From the options|The output)")[0];
+        String commandLine = "CommandLine|@Option|\\boutput(\\.|::)\\w|PrintWriter|System\\.(out|err)|\\bemit\\(";
+        String publicMutableField = "public (?!(static )?final )[\\w.<>, ]+ \\w+( =|;)";
+
+        var violations = Pattern.compile(commandLine + "|" + publicMutableField)
+                .matcher(engine)
+                .results();
+
+        assertEquals(List.of(), violations.map(MatchResult::group).toList());
     }
 
     private static List<String> find(Path directory, String regex) throws IOException {

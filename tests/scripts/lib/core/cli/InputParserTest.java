@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,18 @@ class InputParserTest {
     @ValueSource(strings = {"1", "01", "kafka01", "KAFKA01", "kafka1", "node1"})
     void extractsIdFromNodeNames(String argument) {
         assertEquals("1", NodeName.toId(argument));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void ignoresTheByteOrderMarkOfAnArgumentFile(String charset, @TempDir Path directory) throws Exception {
+        Path file = directory.resolve("options");
+        String text = "\ufeff# A comment\r\n--topic 'caf\u00e9 \u0431' \u0431 @@literal '@" + file + "'\r\n";
+        Files.write(file, text.getBytes(charset));
+
+        assertEquals(
+                List.of("--topic", "caf\u00e9 \u0431", "\u0431", "@literal", "@missing"),
+                List.of(InputParser.expandFiles("@" + file, "@missing")));
     }
 
     @Test

@@ -194,7 +194,7 @@ public class CreateTopic implements Callable<Integer> {
             long requestMs = settings.topics.size() == 1 ? Math.min(timeoutMs, MAX_ATTEMPT_MS) : timeoutMs;
             var responses = requestCreation(settings.topics, (int) requestMs);
 
-            List<Exit> rejections = new ArrayList<>();
+            List<RuntimeException> failures = new ArrayList<>();
             for (String topic : settings.topics) {
                 deadlineMs = elapsedMs() + timeoutMs;
                 try {
@@ -203,11 +203,13 @@ public class CreateTopic implements Callable<Integer> {
                         checkExisting(topic, origin);
                     }
                     pending.put(topic, origin);
-                } catch (Exit e) {
-                    if (e.code == NO_CONTROLLER) {
-                        throw e;
+                } catch (Exit | KafkaException e) {
+                    if (!(e instanceof Exit exit) || exit.code == NO_CONTROLLER) {
+                        // The remaining topics would fail for the same reason.
+                        failures.add(0, e);
+                        break;
                     }
-                    rejections.add(e);
+                    failures.add(e);
                 }
             }
 
@@ -221,9 +223,9 @@ public class CreateTopic implements Callable<Integer> {
                 deadlineMs = elapsedMs() + timeoutMs;
             }
 
-            if (!rejections.isEmpty()) {
-                rejections.stream().skip(1).forEach(listener::onFurtherRejection);
-                throw rejections.get(0);
+            if (!failures.isEmpty()) {
+                failures.stream().skip(1).forEach(listener::onFurtherRejection);
+                throw failures.get(0);
             }
             return ready;
         }
@@ -266,11 +268,13 @@ public class CreateTopic implements Callable<Integer> {
             List<TopicPartitionInfo> partitions = List.of();
             List<Integer> down = List.of();
             String problem = "Its layout keeps changing.";
+            // The first request is short, so that a leader that has just died is reported soon.
+            int leaderTimeoutMs = Math.min(PROBE_TIMEOUT_MS, attemptMs());
             do {
                 try {
                     partitions = describe(topic);
                     if (partitions.stream().map(Partition::of).allMatch(Partition::hasFullIsr)) {
-                        askLeaders(topic, partitions);
+                        askLeaders(topic, partitions, leaderTimeoutMs);
                         if (describe(topic).equals(partitions)) {
                             return partitions;
                         }
@@ -290,6 +294,7 @@ public class CreateTopic implements Callable<Integer> {
                     }
                 }
                 Thread.sleep(RETRY_INTERVAL_MS);
+                leaderTimeoutMs = attemptMs();
             } while (!isLate());
             throw notInSync(topic, partitions, problem);
         }
@@ -302,10 +307,11 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Only a partition's leader can report its end offset. */
-        private void askLeaders(String topic, List<TopicPartitionInfo> partitions) throws InterruptedException {
+        private void askLeaders(String topic, List<TopicPartitionInfo> partitions, int requestMs)
+                throws InterruptedException {
             Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
             partitions.forEach(info -> ends.put(new TopicPartition(topic, info.partition()), OffsetSpec.latest()));
-            var options = new ListOffsetsOptions().timeoutMs(attemptMs());
+            var options = new ListOffsetsOptions().timeoutMs(requestMs);
             get(admin.listOffsets(ends, options).all());
         }
 
@@ -329,14 +335,17 @@ public class CreateTopic implements Callable<Integer> {
                     retry(ms -> admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(ms))
                             .all());
 
-            List<String> differences = settings.layout.differences(partitions, configs.get(resource));
-            String exists = "Topic " + topic + " already exists with ";
+            // After a lost response, the topic can be this command's own only if it has the defaults too.
+            Layout expected = origin == Origin.UNKNOWN && !settings.acceptsExisting
+                    ? settings.layout.withDefaults()
+                    : settings.layout;
+            List<String> differences = expected.differences(partitions, configs.get(resource));
+            String exists = "Topic " + topic + " already exists";
             if (!differences.isEmpty()) {
-                throw new Exit(FAILED, exists + "a different layout: " + String.join("; ", differences) + ".");
+                throw new Exit(FAILED, exists + " with a different layout: " + String.join("; ", differences) + ".");
             }
             if (origin == Origin.EXISTED && !settings.acceptsExisting) {
-                String advice = "Pass --if-not-exists to accept an existing topic.";
-                throw new Exit(FAILED, exists + "the requested layout. " + advice);
+                throw new Exit(FAILED, exists + ". Pass --if-not-exists to accept an existing topic.");
             }
         }
 
@@ -441,10 +450,15 @@ public class CreateTopic implements Callable<Integer> {
         private static final int DEFAULT_PARTITIONS = 8;
         private static final short DEFAULT_REPLICATION_FACTOR = 3;
 
+        Layout withDefaults() {
+            var count = Optional.of(partitions.orElse(DEFAULT_PARTITIONS));
+            var factor = Optional.of(replicationFactor.orElse(DEFAULT_REPLICATION_FACTOR));
+            return assignment.isEmpty() ? new Layout(count, factor, assignment, configs) : this;
+        }
+
         NewTopic toNewTopic(String name) {
             if (assignment.isEmpty()) {
-                short factor = replicationFactor.orElse(DEFAULT_REPLICATION_FACTOR);
-                return new NewTopic(name, partitions.orElse(DEFAULT_PARTITIONS), factor).configs(configs);
+                return new NewTopic(name, withDefaults().partitions, withDefaults().replicationFactor).configs(configs);
             }
 
             Map<Integer, List<Integer>> byPartition = new TreeMap<>();
@@ -499,8 +513,8 @@ public class CreateTopic implements Callable<Integer> {
         /** The topics exist, but their replicas on these brokers aren't available. */
         default void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {}
 
-        /** The first rejection is thrown instead. */
-        default void onFurtherRejection(Exit rejection) {}
+        /** Only the first failure is thrown. */
+        default void onFurtherRejection(RuntimeException rejection) {}
     }
 
     /** The origin is unknown if the topic exists after a request that got no response. */
@@ -612,7 +626,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         @Override
-        public void onFurtherRejection(Exit rejection) {
+        public void onFurtherRejection(RuntimeException rejection) {
             output.say(rejection.getMessage());
         }
 
@@ -701,6 +715,7 @@ public class CreateTopic implements Callable<Integer> {
             Properties config = propertiesWith(overrides);
             config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
             int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
             config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
             config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
@@ -789,7 +804,7 @@ public class CreateTopic implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
-        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
             if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -814,6 +829,9 @@ public class CreateTopic implements Callable<Integer> {
         public Clients clientsFor(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
+            // Kafka ignores the case of the protocol, and the spaces around it.
+            UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+            properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
             return new Clients(properties, timeout, clusterName());
         }
 
@@ -1019,7 +1037,7 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
         public static Socket connect(Node node, int timeoutMs) throws IOException {
-            IOException refusal = null;
+            IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
@@ -1028,10 +1046,11 @@ public class CreateTopic implements Callable<Integer> {
                     return socket;
                 } catch (IOException e) {
                     socket.close();
-                    refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                    // A refusal proves that the host is up, so it outweighs an address without a route.
+                    failure = e instanceof ConnectException ? e : failure;
                 }
             }
-            throw refusal;
+            throw failure;
         }
     }
 
@@ -1044,7 +1063,7 @@ public class CreateTopic implements Callable<Integer> {
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
-                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+                return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -1058,7 +1077,8 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         public static Exit unreachable(String cluster, String problem) {
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+            String readable = problem.replace("NotAfter:", "the certificate expired on");
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
         }
 
         static Exit invalidProperties(Throwable e) {
@@ -1096,7 +1116,7 @@ public class CreateTopic implements Callable<Integer> {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        private static final String BYTE_ORDER_MARK = "\ufeff";
+        public static final String BYTE_ORDER_MARK = "\ufeff";
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
@@ -1492,6 +1512,8 @@ public class CreateTopic implements Callable<Integer> {
         public int run(PrintWriter out, PrintWriter err, String... args) {
             output.out = out;
             output.err = err;
+            commandLine.setOut(out).setErr(err);
+
             Thread worker = Thread.currentThread();
             CompletableFuture<Void> finished = new CompletableFuture<>();
             Thread onCtrlC = new Thread(() -> {
@@ -1504,7 +1526,7 @@ public class CreateTopic implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }

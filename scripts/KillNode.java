@@ -193,6 +193,7 @@ public class KillNode implements Callable<Integer> {
             localFile.ifPresent(connection::useUnlessClusterIsNamed);
             return connection.resolve(output::say);
         });
+        connection.bootstrapServer = injector.addresses();
         Report report = new Report(injector.runtime());
         report.announceRuntime();
 
@@ -248,6 +249,7 @@ public class KillNode implements Callable<Integer> {
     public static List<String> readTargets(List<String> arguments) {
         return arguments.stream()
                 .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
+                .map(word -> word.replace(InputParser.BYTE_ORDER_MARK, ""))
                 .toList();
     }
 
@@ -977,7 +979,7 @@ public class KillNode implements Callable<Integer> {
             for (Node broker : brokers) {
                 if (Endpoint.responds(broker, PROBE_TIMEOUT_MS, clients.protocol())) {
                     var settings = ClusterNodes.settings(
-                            admin, broker, (int) clients.timeout().toMillis());
+                            admin, broker.id(), (int) clients.timeout().toMillis());
                     if (settings.containsKey("controller.quorum.voters")) {
                         return Voters.parseSetting(settings.get("controller.quorum.voters"));
                     }
@@ -1763,6 +1765,7 @@ public class KillNode implements Callable<Integer> {
             Properties config = propertiesWith(overrides);
             config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
             int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
             config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
             config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
@@ -1816,9 +1819,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-        public static Map<String, String> settings(Admin admin, Node broker, int timeoutMs)
-                throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
             var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
             try {
                 return response.all().get().get(resource).entries().stream()
@@ -1875,7 +1877,7 @@ public class KillNode implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
-        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
             if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -1900,6 +1902,9 @@ public class KillNode implements Callable<Integer> {
         public Clients clientsFor(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
+            // Kafka ignores the case of the protocol, and the spaces around it.
+            UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+            properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
             return new Clients(properties, timeout, clusterName());
         }
 
@@ -2158,7 +2163,7 @@ public class KillNode implements Callable<Integer> {
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
         public static Socket connect(Node node, int timeoutMs) throws IOException {
-            IOException refusal = null;
+            IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
@@ -2167,10 +2172,11 @@ public class KillNode implements Callable<Integer> {
                     return socket;
                 } catch (IOException e) {
                     socket.close();
-                    refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                    // A refusal proves that the host is up, so it outweighs an address without a route.
+                    failure = e instanceof ConnectException ? e : failure;
                 }
             }
-            throw refusal;
+            throw failure;
         }
     }
 
@@ -2183,7 +2189,7 @@ public class KillNode implements Callable<Integer> {
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
-                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+                return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -2197,7 +2203,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         public static Exit unreachable(String cluster, String problem) {
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+            String readable = problem.replace("NotAfter:", "the certificate expired on");
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
         }
 
         static Exit invalidProperties(Throwable e) {
@@ -2405,7 +2412,7 @@ public class KillNode implements Callable<Integer> {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        private static final String BYTE_ORDER_MARK = "\ufeff";
+        public static final String BYTE_ORDER_MARK = "\ufeff";
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
@@ -3031,6 +3038,8 @@ public class KillNode implements Callable<Integer> {
         public int run(PrintWriter out, PrintWriter err, String... args) {
             output.out = out;
             output.err = err;
+            commandLine.setOut(out).setErr(err);
+
             Thread worker = Thread.currentThread();
             CompletableFuture<Void> finished = new CompletableFuture<>();
             Thread onCtrlC = new Thread(() -> {
@@ -3043,7 +3052,7 @@ public class KillNode implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }

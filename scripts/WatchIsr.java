@@ -194,7 +194,7 @@ public class WatchIsr implements Callable<Integer> {
         private volatile long highestOffset = -1;
         private int brokersTried;
 
-        // One advance may only come from a broker that knows more, so the one before it marks the metadata's progress.
+        // A single advance may just mean that a more current broker responded, so progress takes two.
         private long lastAdvanceNanos = System.nanoTime();
         private long progressNanos = lastAdvanceNanos;
 
@@ -587,20 +587,26 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
         public boolean mayHideTopics(Snapshot now) throws ExecutionException, InterruptedException {
+            if (now.total().partitions > 0) {
+                return mayHaveAuthorizer(now);
+            }
+
             try (Admin admin = connection.get().admin(Map.of())) {
-                if (now.total().partitions > 0) {
-                    Node broker =
-                            admin.describeCluster().nodes().get().iterator().next();
-                    var config = ClusterNodes.settings(admin, broker, Poller.REQUEST_TIMEOUT_MS);
-                    return !"".equals(config.get("authorizer.class.name"));
-                }
                 return ClusterNodes.topicsOnDisk(admin, now.brokers).stream()
                         .anyMatch(topic -> settings.includesInternal || !Topic.isInternal(topic));
             } catch (ExecutionException e) {
-                if (now.total().partitions > 0 || e.getCause() instanceof AuthorizationException) {
+                if (e.getCause() instanceof AuthorizationException) {
                     return true;
                 }
                 throw e;
+            }
+        }
+
+        private boolean mayHaveAuthorizer(Snapshot now) throws InterruptedException {
+            Clients clients = connection.get();
+            try (Admin admin = clients.adminAt("bootstrap.servers", clients.addresses(), Poller.REQUEST_TIMEOUT_MS)) {
+                var config = ClusterNodes.settings(admin, now.brokers.get(0), Poller.REQUEST_TIMEOUT_MS);
+                return !"".equals(config.get("authorizer.class.name"));
             }
         }
     }
@@ -657,7 +663,7 @@ public class WatchIsr implements Callable<Integer> {
             return !brokers.contains(id) && !controllers.contains(id);
         }
 
-        /** A dead broker stays in the ISR until it is fenced. The port of one without this listener is unknown. */
+        /** A dead broker stays in the ISR until it is fenced. A broker without this listener isn't probed. */
         List<Integer> failedNodes() {
             Set<Integer> members = isrs().keySet();
             Set<Integer> needed = members.isEmpty() ? nodes.keySet() : members;
@@ -1154,9 +1160,13 @@ public class WatchIsr implements Callable<Integer> {
             try {
                 ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
                 Process process = builder.start();
-                Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+                try {
+                    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+                } catch (IllegalStateException alreadyExiting) {
+                    process.destroy();
+                }
                 return Optional.of(process);
-            } catch (IOException | IllegalStateException notInstalledOrExiting) {
+            } catch (IOException notInstalled) {
                 return Optional.empty();
             }
         }
@@ -1190,6 +1200,7 @@ public class WatchIsr implements Callable<Integer> {
             Properties config = propertiesWith(overrides);
             config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
             int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
             config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
             config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
@@ -1251,9 +1262,8 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-        public static Map<String, String> settings(Admin admin, Node broker, int timeoutMs)
-                throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
             var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
             try {
                 return response.all().get().get(resource).entries().stream()
@@ -1310,7 +1320,7 @@ public class WatchIsr implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
-        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
             if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -1335,6 +1345,9 @@ public class WatchIsr implements Callable<Integer> {
         public Clients clientsFor(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
+            // Kafka ignores the case of the protocol, and the spaces around it.
+            UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+            properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
             return new Clients(properties, timeout, clusterName());
         }
 
@@ -1561,7 +1574,7 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
         public static Socket connect(Node node, int timeoutMs) throws IOException {
-            IOException refusal = null;
+            IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
@@ -1570,10 +1583,11 @@ public class WatchIsr implements Callable<Integer> {
                     return socket;
                 } catch (IOException e) {
                     socket.close();
-                    refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                    // A refusal proves that the host is up, so it outweighs an address without a route.
+                    failure = e instanceof ConnectException ? e : failure;
                 }
             }
-            throw refusal;
+            throw failure;
         }
     }
 
@@ -1591,7 +1605,7 @@ public class WatchIsr implements Callable<Integer> {
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
-                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+                return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -1605,7 +1619,8 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public static Exit unreachable(String cluster, String problem) {
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+            String readable = problem.replace("NotAfter:", "the certificate expired on");
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
         }
 
         static Exit invalidProperties(Throwable e) {
@@ -1643,7 +1658,7 @@ public class WatchIsr implements Callable<Integer> {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        private static final String BYTE_ORDER_MARK = "\ufeff";
+        public static final String BYTE_ORDER_MARK = "\ufeff";
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
@@ -1975,6 +1990,8 @@ public class WatchIsr implements Callable<Integer> {
         public int run(PrintWriter out, PrintWriter err, String... args) {
             output.out = out;
             output.err = err;
+            commandLine.setOut(out).setErr(err);
+
             Thread worker = Thread.currentThread();
             CompletableFuture<Void> finished = new CompletableFuture<>();
             Thread onCtrlC = new Thread(() -> {
@@ -1987,7 +2004,7 @@ public class WatchIsr implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }

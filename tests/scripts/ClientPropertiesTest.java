@@ -31,6 +31,17 @@ class ClientPropertiesTest {
         assertEquals(List.of(), mixed, "clients that got another's properties");
     }
 
+    /** Otherwise, the witness proxy would connect without TLS, and the probes would skip their checks. */
+    @Test
+    void theProtocolIsReadAsKafkaReadsIt(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("client.properties"), "security.protocol=sasl_ssl \n");
+
+        Cli.Common common =
+                Connection.of("test", TestCluster.quiet(), event -> {}, List.of("--command-config=" + file));
+
+        assertEquals("SASL_SSL", common.client().getProperty("security.protocol"));
+    }
+
     /** The file is read as that of the option is, which wins. */
     @Test
     void aVariableNamesTheFile(@TempDir Path folder) throws Exception {

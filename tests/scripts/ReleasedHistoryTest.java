@@ -6,6 +6,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,17 @@ class ReleasedHistoryTest {
             actual.keySet().retainAll(expected.keySet());
             assertEquals(expected, actual);
         }
+    }
+
+    @Test
+    void aByteOrderMarkHidesNoEntry(@TempDir Path copy) throws Exception {
+        String text = Files.readString(RELEASE.resolve("entries").resolve(HistoryFile.NAME));
+        Files.writeString(copy.resolve(HistoryFile.NAME), "\ufeff" + text);
+        List<Object> entries = new ArrayList<>();
+
+        HistoryFile.read(copy, Families.CODEC).replay((entry, period) -> entries.add(entry));
+
+        assertEquals(text.lines().count(), entries.size());
     }
 
     @Test

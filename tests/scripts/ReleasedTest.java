@@ -119,7 +119,7 @@ class ReleasedTest {
     @Test
     void killNodeTakesNodesFromStdin() throws Exception {
         InputStream before = System.in;
-        System.setIn(new ByteArrayInputStream("2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
+        System.setIn(new ByteArrayInputStream("\ufeff2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
         try {
             assertEquals(List.of("2", "kafka01", "3"), KillNode.readTargets(List.of("-", "3")));
         } finally {

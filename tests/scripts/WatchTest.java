@@ -39,7 +39,7 @@ class WatchTest {
     @Order(2)
     void aTopicThatExistsIsAnErrorUnlessAcceptedAndTheSame() throws Exception {
         TestCluster.Run again = TestCluster.run(CreateTopic::run).exits(1);
-        assertTrue(again.err().contains("already exists with the requested layout"), again.err());
+        assertTrue(again.err().contains("already exists. Pass --if-not-exists"), again.err());
         TestCluster.Run accepted = TestCluster.run(CreateTopic::run, "--if-not-exists", "--json");
         assertEquals(0, accepted.code(), accepted.toString());
         assertEquals(false, accepted.event("topic").get("created"));
@@ -79,12 +79,25 @@ class WatchTest {
             var ready = new CreateTopic.Creator(forgetful, "PLAINTEXT", settings, topic -> {}).create();
             assertEquals(2, attempts.get());
             assertEquals(CreateTopic.Origin.UNKNOWN, ready.get(0).origin());
+
+            // This request would have created eight partitions, so the topic can't be its result.
+            attempts.set(0);
+            var defaults = new CreateTopic.Layout(Optional.empty(), Optional.empty(), List.of(), Map.of());
+            var again = new CreateTopic.Settings(List.of("unanswered"), defaults, false, TestCluster.PATIENCE);
+            var creator = new CreateTopic.Creator(forgetful, "PLAINTEXT", again, topic -> {});
+            String refusal =
+                    assertThrows(CreateTopic.Exit.class, creator::create).getMessage();
+            assertTrue(refusal.contains("the partition count is 1 instead of 8"), refusal);
             TestCluster.deleteTopics(List.of("unanswered"));
         }
     }
 
     private static CreateTopicsResult withoutAnswer(CreateTopicsResult created) throws Exception {
-        created.all().get();
+        created.all()
+                .toCompletionStage()
+                .exceptionally(exists -> null)
+                .toCompletableFuture()
+                .get();
         KafkaFutureImpl<CreateTopicsResult.TopicMetadataAndConfig> none = new KafkaFutureImpl<>();
         none.completeExceptionally(new org.apache.kafka.common.errors.TimeoutException("lost"));
         return new CreateTopicsResult(Map.of("unanswered", none)) {};

@@ -140,7 +140,6 @@ final class QuorumQuery implements AutoCloseable {
 
     /** Runs find-controller, which also tries the other nodes and reports the voters that don't respond. */
     private QuorumHealth runFindController() throws Exception {
-
         long connectionsMs =
                 FIND_CONTROLLER_CONNECTIONS * connection.firstResponse().toMillis();
         long timeoutMs = Math.min(Math.max(connection.requestTimeoutMs(), connectionsMs), connection.totalTimeoutMs());

@@ -257,7 +257,8 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     @Override
     public void controller(int node, int epoch, Instant at) {
         common.emit(new ControllerEvent(node, (long) epoch, at));
-        print(node < 0 ? "no active controller after epoch " + epoch : "controller " + node + " epoch " + epoch);
+        String none = "no active controller" + (epoch < 0 ? "" : " after epoch " + epoch);
+        print(node < 0 ? none : "controller " + node + " epoch " + epoch);
     }
 
     @Override
@@ -271,7 +272,8 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                 leader.replicas()));
         String node = leader.node() < 0 ? "none" : "" + leader.node();
         String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
-        print(Cli.printable(partition) + " leader " + node + " epoch " + leader.epoch() + " ISR " + isr);
+        String leaderEpoch = leader.epoch() < 0 ? "unknown" : String.valueOf(leader.epoch());
+        print(Cli.printable(partition) + " leader " + node + " epoch " + leaderEpoch + " ISR " + isr);
     }
 
     private void print(String change) {

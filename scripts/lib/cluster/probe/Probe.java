@@ -281,7 +281,7 @@ public class Probe {
 
     /** Deletes what a probe left that was killed, or was created late. What fails is left to the next probe. */
     private Void deleteOld() {
-        if (metadata.hasController) clients.timed("delete", 0, this::deleteOld);
+        if (metadata.hasController) clients.timed("delete", ProbeAnswer.NO_NODE, this::deleteOld);
         return null;
     }
 
@@ -333,7 +333,9 @@ public class Probe {
 
     private void deleteTopic() {
         ProbeAnswer deleted = clients.timed(
-                "delete", 0, admin -> validated(admin.deleteTopics(List.of(own)).all()));
+                "delete",
+                ProbeAnswer.NO_NODE,
+                admin -> validated(admin.deleteTopics(List.of(own)).all()));
         if (deleted.failedWith("TopicDeletionDisabled")) {
             common.say("The temporary topic %s remains, because this cluster doesn't allow deleting topics.", own);
         } else if (!deleted.isOk() && !deleted.failedWith("UnknownTopic")) {
@@ -353,13 +355,13 @@ public class Probe {
         while (!gone) {
             ProbeAnswer deleted = clients.timed(
                     "delete",
-                    0,
+                    ProbeAnswer.NO_NODE,
                     admin -> validated(admin.deleteConsumerGroups(List.of(own)).all()));
             if (deleted.failedWith("GroupNotEmptyException")) { // interrupted, it could not leave
                 RemoveMembersFromConsumerGroupOptions everybody = new RemoveMembersFromConsumerGroupOptions();
                 clients.timed(
                         "remove",
-                        0,
+                        ProbeAnswer.NO_NODE,
                         admin -> validated(admin.removeMembersFromConsumerGroup(own, everybody)
                                 .all()));
             }

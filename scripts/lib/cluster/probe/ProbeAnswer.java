@@ -9,6 +9,9 @@ import scripts.lib.core.events.EventFields;
  * @param node the broker that was asked, or 0
  */
 public record ProbeAnswer(String question, int node, Result result, long ms, Offsets offsets) {
+    /** The check isn't about one broker. Zero can't stand for that, because it is a valid broker ID. */
+    public static final int NO_NODE = -1;
+
     public enum Outcome {
         OK,
         FAILS,
@@ -40,7 +43,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
     }
 
     static ProbeAnswer notAsked(String question, String why) {
-        return new ProbeAnswer(question, 0, new Result(Outcome.NOT_ASKED, null, why), 0, Offsets.NONE);
+        return new ProbeAnswer(question, NO_NODE, new Result(Outcome.NOT_ASKED, null, why), 0, Offsets.NONE);
     }
 
     ProbeAnswer withDetail(ProbeDetail detail) {
@@ -81,7 +84,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
     Object[] fields() {
         return new EventFields()
                 .with("question", question)
-                .with("node", node == 0 ? null : node)
+                .with("node", node == NO_NODE ? null : node)
                 .with("outcome", outcome().toString())
                 .with("error", error())
                 .with("ms", ms)

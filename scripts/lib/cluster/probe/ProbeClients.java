@@ -40,7 +40,7 @@ final class ProbeClients {
     }
 
     Future<List<ProbeAnswer>> ask(String question, Question body) {
-        return submit(() -> List.of(timed(question, 0, body)));
+        return submit(() -> List.of(timed(question, ProbeAnswer.NO_NODE, body)));
     }
 
     <T> Future<T> submit(Callable<T> task) {

@@ -55,8 +55,10 @@ public final class ProbeTable {
 
     private String row(List<ProbeAnswer> same) {
         ProbeAnswer first = same.get(0);
-        String nodes = ProbeDetail.commas(
-                same.stream().map(ProbeAnswer::node).filter(node -> node > 0).toList());
+        String nodes = ProbeDetail.commas(same.stream()
+                .map(ProbeAnswer::node)
+                .filter(node -> node != ProbeAnswer.NO_NODE)
+                .toList());
         long slowest = same.stream().mapToLong(ProbeAnswer::ms).max().orElse(0);
         return line(
                 first.question(),

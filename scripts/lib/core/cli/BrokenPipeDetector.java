@@ -52,9 +52,13 @@ public final class BrokenPipeDetector {
         try {
             ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
             Process process = builder.start();
-            Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+            try {
+                Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+            } catch (IllegalStateException alreadyExiting) {
+                process.destroy();
+            }
             return Optional.of(process);
-        } catch (IOException | IllegalStateException notInstalledOrExiting) {
+        } catch (IOException notInstalled) {
             return Optional.empty();
         }
     }

@@ -40,6 +40,7 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
         Properties config = propertiesWith(overrides);
         config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+        // The client rejects a request timeout that exceeds the timeout of the whole call.
         int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
         config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
         config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));

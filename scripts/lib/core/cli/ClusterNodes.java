@@ -28,8 +28,8 @@ public final class ClusterNodes {
     }
 
     /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-    public static Map<String, String> settings(Admin admin, Node broker, int timeoutMs) throws InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+    public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
         var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
         try {
             return response.all().get().get(resource).entries().stream()

@@ -36,7 +36,7 @@ public class ConnectionOptions {
     @CommandLine.Spec
     CommandLine.Model.CommandSpec spec;
 
-    /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+    /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
     public Clients resolve(Consumer<String> warnings) {
         // A shell disables a variable for one command by setting it to an empty string.
         if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -61,6 +61,9 @@ public class ConnectionOptions {
     public Clients clientsFor(Properties properties) {
         bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
         properties.put("bootstrap.servers", bootstrapServer);
+        // Kafka ignores the case of the protocol, and the spaces around it.
+        UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+        properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
         return new Clients(properties, timeout, clusterName());
     }
 

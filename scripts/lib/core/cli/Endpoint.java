@@ -237,7 +237,7 @@ public final class Endpoint {
 
     /** Connects to the first address of a node's name that accepts it, as clients do. */
     public static Socket connect(Node node, int timeoutMs) throws IOException {
-        IOException refusal = null;
+        IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
         for (InetAddress address : InetAddress.getAllByName(node.host())) {
             Socket socket = new Socket();
             try {
@@ -246,9 +246,10 @@ public final class Endpoint {
                 return socket;
             } catch (IOException e) {
                 socket.close();
-                refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                // A refusal proves that the host is up, so it outweighs an address without a route.
+                failure = e instanceof ConnectException ? e : failure;
             }
         }
-        throw refusal;
+        throw failure;
     }
 }

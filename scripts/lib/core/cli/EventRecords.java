@@ -3,7 +3,6 @@ package scripts.lib.core.cli;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.*;
-import java.util.Collection;
 import java.util.concurrent.*;
 
 /** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */

@@ -18,7 +18,7 @@ public final class Failures {
         } else if (e instanceof InterruptedException) {
             return new Exit(INTERRUPTED, "Interrupted.");
         } else if (e instanceof AuthenticationException) {
-            return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+            return unreachable(cluster, reason(e));
         } else if (e instanceof AuthorizationException) {
             return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
         } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -32,7 +32,8 @@ public final class Failures {
     }
 
     public static Exit unreachable(String cluster, String problem) {
-        return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+        String readable = problem.replace("NotAfter:", "the certificate expired on");
+        return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
     }
 
     static Exit invalidProperties(Throwable e) {

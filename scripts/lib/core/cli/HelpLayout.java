@@ -40,7 +40,6 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
     static void install(CommandLine line) {
-
         line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
     }
 

@@ -22,7 +22,7 @@ public final class InputParser {
     /** A decoder substitutes this character for invalid bytes. */
     private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-    private static final String BYTE_ORDER_MARK = "\ufeff";
+    public static final String BYTE_ORDER_MARK = "\ufeff";
 
     /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
     private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";

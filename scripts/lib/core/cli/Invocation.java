@@ -1,19 +1,10 @@
 package scripts.lib.core.cli;
 
 import java.io.*;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.regex.*;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Rewrites a suggested command, such as {@code ./jbang cluster up}, for the way that the user started this one. */

@@ -43,6 +43,8 @@ public final class Runner {
     public int run(PrintWriter out, PrintWriter err, String... args) {
         output.out = out;
         output.err = err;
+        commandLine.setOut(out).setErr(err);
+
         Thread worker = Thread.currentThread();
         CompletableFuture<Void> finished = new CompletableFuture<>();
         Thread onCtrlC = new Thread(() -> {
@@ -54,7 +56,7 @@ public final class Runner {
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
             String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-            int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+            int code = commandLine.setExpandAtFiles(false).execute(expanded);
             if (isLost(out) && code == OK) {
                 throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
             }

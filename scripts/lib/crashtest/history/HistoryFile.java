@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.os.OwnFiles;
 
 /** Appends entries to a history. This class is thread-safe. */
@@ -150,7 +151,8 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
                 lineNumber++;
                 position += line.getBytes(UTF_8).length + 1;
                 String next = lines.readLine();
-                decode(line, next == null, codec).ifPresent(visitor);
+                String entry = lineNumber == 1 ? line.replaceFirst("^" + InputParser.BYTE_ORDER_MARK, "") : line;
+                decode(entry, next == null, codec).ifPresent(visitor);
                 line = next;
             }
         } catch (IOException e) {

@@ -256,7 +256,7 @@ public final class MatrixCluster {
     void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {
         var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new CreateTopic.Settings(List.of(topic), layout, false, ExperimentCluster.PATIENCE);
-        new CreateTopic.Creator(admin, common.protocol(), settings, ready -> {}).create();
+        new CreateTopic.Creator(admin, cluster.common.protocol(), settings, ready -> {}).create();
     }
 
     /** Compares a group's ledger with the topic and the group's offsets. */

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.os.OwnFiles;
 
 /**
@@ -49,7 +50,7 @@ public final class ProgramDirectory implements MatrixResults {
     }
 
     private void loadResults() throws IOException {
-        String text = Files.readString(resultFile);
+        String text = Files.readString(resultFile).replaceFirst("^" + InputParser.BYTE_ORDER_MARK, "");
         if (!text.isEmpty() && !text.endsWith("\n")) {
             // A killed process left a partial line. The next result must start on a new line.
             Files.writeString(resultFile, "\n", StandardOpenOption.APPEND);

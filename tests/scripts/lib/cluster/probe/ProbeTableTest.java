@@ -47,6 +47,14 @@ class ProbeTableTest {
     }
 
     @Test
+    void zeroIsTheIdOfABroker() {
+        String row = ProbeTable.lines(answers(new ProbeAnswer.Result(Outcome.OK, null, "")))
+                .get(1);
+
+        assertTrue(row.matches("check +0 .*"), row);
+    }
+
+    @Test
     void aBrokersMessageIsNeverReworded() {
         List<ProbeAnswer> answers = answers(new ProbeAnswer.Result(Outcome.FAILS, "ApiException", "denied; no answer"));
 

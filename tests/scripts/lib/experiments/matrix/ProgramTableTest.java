@@ -145,6 +145,16 @@ class ProgramTableTest {
     }
 
     @Test
+    void keepsTheFirstResultAfterAByteOrderMark() throws Exception {
+        List<ListedProgram> programs = List.of(SAFE, LOSSY);
+        new ProgramDirectory(directory.resolve("m"), programs).add(RUNS.subList(0, 1));
+        Path file = directory.resolve("m/programs.jsonl");
+        Files.writeString(file, "\ufeff" + Files.readString(file));
+
+        assertEquals(RUNS.subList(0, 1), new ProgramDirectory(directory.resolve("m"), programs).runs());
+    }
+
+    @Test
     void reloadsResultsAndDetectsMissingRuns() throws Exception {
         List<ListedProgram> programs = List.of(SAFE, LOSSY);
         new ProgramDirectory(directory.resolve("m"), programs).add(RUNS);

@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-// Compression is native code, of which newer JVMs warn.
+// Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Sends numbered records through failures and logs the outcome of each one
@@ -13,17 +13,12 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.StandardOpenOption.*;
-import static java.util.concurrent.CompletableFuture.supplyAsync;
+import static java.time.temporal.ChronoUnit.MICROS;
+import static java.util.concurrent.TimeUnit.*;
 import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.annotation.Annotation;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
-import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -32,25 +27,20 @@ import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoUnit;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
@@ -58,50 +48,37 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Sends numbered messages while the cluster fails and recovers, and keeps a ledger with the outcome of each attempt.
+ * Sends numbered records while the cluster fails and recovers, and writes the outcome of each attempt to a ledger.
  *
- * <p>In resilient mode the idempotent client retries and no number is sent twice: an outage shorter than
- * {@code delivery.timeout.ms} (120 s) is a gap between acknowledgements, not an error. Messages are sent on schedule
- * while earlier ones wait; a producer that paused as well would hide the gap. Naive mode is the loop often written:
- * wait two seconds, call it an error, send the number again. The first attempt may be written all the same, and is then
- * a duplicate; the ledger gets its true outcome.
+ * <p>The essential call is {@code producer.send(record, callback)}, with acks=all and idempotence. The client retries
+ * without creating duplicates, so an outage shorter than delivery.timeout.ms (120 s) causes only a gap between
+ * acknowledgements. Records are sent on schedule while earlier ones wait, because pausing would hide that gap.
  *
- * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
- *
- * <pre>resilient-producer --ledger run.jsonl --duration 2m &amp;
- * kill-node $(find-controller); wait; check-delivery run.jsonl</pre>
+ * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
+ * may still be written, which makes the second one a duplicate.
  */
 @Command(
         name = "resilient-producer",
         header = {
-            "./jbang resilient-producer",
-            "./jbang resilient-producer --rate 20 --duration 60s \\",
-            "    --ledger ledger.jsonl"
+            "  ./jbang resilient-producer",
+            "  ./jbang resilient-producer --rate 20 --duration 60s \\",
+            "      --ledger ledger.jsonl"
         },
-        description = {
-            "Sends numbered records at a steady rate, and keeps sending while nodes fail. It "
-                    + "prints \"Sent: N\" for each acknowledged record. At the end, it reports the longest "
-                    + "gap between acknowledgements."
-        })
+        description = "Sends numbered records at a steady rate, and keeps sending while nodes fail. It prints"
+                + " \"Sent: N\" for each acknowledged record. At the end, it reports the longest gap between"
+                + " acknowledgements.")
 public class ResilientProducer implements Callable<Integer> {
-    enum Mode {
-        resilient,
-        naive
-    }
-
-    @HelpLayout.Group("Load")
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
             description = "The topic to send to (default: ${DEFAULT-VALUE}). The topic must already exist.")
-    public String topic = "critical_data";
+    String topic = "critical_data";
 
     @Option(names = "--rate", paramLabel = "N", description = "The number of records to send per second (default: 2).")
-    public double rate = 2;
+    double rate = 2;
 
     @Option(
             names = "--count",
@@ -111,7 +88,7 @@ public class ResilientProducer implements Callable<Integer> {
     long count = Long.MAX_VALUE;
 
     @Option(names = "--duration", paramLabel = "DURATION", description = "How long to send records, such as 30s or 5m.")
-    Duration duration = Duration.ofDays(36_500);
+    Duration duration = Pace.FOREVER;
 
     @Option(
             names = "--producers",
@@ -120,506 +97,1017 @@ public class ResilientProducer implements Callable<Integer> {
                     + " producers.")
     int producers = 1;
 
-    @HelpLayout.Group("Producer settings")
-    @Option(names = "--acks", paramLabel = "0|1|all", description = "The acks setting of the producer (default: all).")
-    public String acks = "all";
+    @Mixin(name = "Producer settings")
+    ProducerOptions producer = new ProducerOptions();
 
-    @Option(
-            names = "--mode",
-            paramLabel = "resilient|naive",
-            description = "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
-                    + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself resends a"
-                    + " record after an error or a timeout, which can create duplicates.")
-    Mode mode = Mode.resilient;
+    static class ProducerOptions {
+        @Option(
+                names = "--acks",
+                paramLabel = "0|1|all",
+                description = "The acks setting of the producer (default: all).")
+        String acks = "all";
 
-    @Option(
-            names = "--send-timeout",
-            paramLabel = "DURATION",
-            description = "How long to wait for an acknowledgement (default: 2s). When this timeout expires in naive"
-                    + " mode, the command resends the record. In resilient mode, it reports that the partition is"
-                    + " stalled.")
-    public Duration sendTimeout = Duration.ofSeconds(2);
+        @Option(
+                names = "--mode",
+                paramLabel = "resilient|naive",
+                description =
+                        "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
+                                + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself"
+                                + " resends a record after an error or a timeout, which can create duplicates.")
+        Mode mode = Mode.RESILIENT;
 
-    @HelpLayout.Group("Ledger")
-    @Option(
-            names = "--ledger",
-            paramLabel = "FILE",
-            description = "Record the outcome of every send in this file, called the ledger, so that check-delivery can"
-                    + " check for lost records. If the file contains a ledger from a finished run, it is overwritten. A"
-                    + " ledger from an unfinished run is renamed so that it isn't lost.")
-    public File ledgerFile;
+        @Option(
+                names = "--send-timeout",
+                paramLabel = "DURATION",
+                description =
+                        "How long to wait for an acknowledgement (default: 2s). When this timeout expires in naive"
+                                + " mode, the command resends the record. In resilient mode, it reports a stall.")
+        Duration sendTimeout = Duration.ofSeconds(2);
 
-    @HelpLayout.Group("Producer settings")
-    @Option(
-            names = "--command-property",
-            arity = "1..*",
-            paramLabel = "NAME=VALUE",
-            description = "Set producer properties, such as linger.ms=5. They override the properties set by"
-                    + " --command-config, --acks and --mode.")
-    public List<String> commandProperties = List.of();
-
-    @HelpLayout.Group("Ledger")
-    @Option(
-            names = "--run-id",
-            paramLabel = "ID",
-            description = "The run ID to use in the record keys (default: a timestamp). Each key has the form"
-                    + " RUN/PRODUCER/NUMBER.")
-    public String runId = timestamp().replaceAll("[^0-9T]", "");
-
-    @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
-    void run(String id) {
-        runId = id;
+        @Option(
+                names = "--command-property",
+                arity = "1..*",
+                paramLabel = "NAME=VALUE",
+                description = "Set producer properties, such as linger.ms=5. They override the properties set by"
+                        + " --command-config, --acks and --mode.")
+        List<String> commandProperties = List.of();
     }
 
-    @Option(
-            names = "--producer-id",
-            paramLabel = "ID",
-            description = "The producer ID to use in the record keys (default: a random ID).")
-    String producerId = "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
+    @Mixin(name = "Ledger")
+    LedgerOptions ledger = new LedgerOptions();
 
-    @Mixin
-    public Common common = new Common();
+    static class LedgerOptions {
+        @Option(
+                names = "--ledger",
+                paramLabel = "FILE",
+                description =
+                        "Record the outcome of every send in this file, called the ledger, so that check-delivery can"
+                                + " check for lost records. If the file contains a ledger from a finished run, it is"
+                                + " overwritten. A ledger from an unfinished run is renamed so that it isn't lost.")
+        File file;
 
-    // Shared by all threads, guarded by this, which is notified of each outcome.
-    private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Long> lastAcks = new HashMap<>(); // by partition, when their messages were sent
-    public final Gaps gaps = new Gaps();
-    private final WaitNotices notices = new WaitNotices(gaps);
-    private long messages, errors;
-    private Throwable problem;
-    private Exception lastError;
+        @Option(
+                names = "--run-id",
+                paramLabel = "ID",
+                description = "The run ID to use in the record keys (default: a timestamp). Each key has the form"
+                        + " RUN/PRODUCER/NUMBER.")
+        String runId = Identity.newRunId();
 
-    private final List<Client> clients = new CopyOnWriteArrayList<>();
-    private final CountDownLatch stopping = new CountDownLatch(1), ended = new CountDownLatch(1);
-    private final long clock = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()) - System.nanoTime();
-    private final Consumer<Map<String, Object>> nobody = common.listener;
-    /** Writes the events: the common pool may start a thread for each. */
-    private final Executor writers = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
+        void run(String id) {
+            runId = id;
+        }
 
-    private volatile CompletableFuture<?> written = CompletableFuture.completedFuture(null); // the last event
-    private long began;
-    private LedgerWriter ledger;
-    private String topicId; // of a topic that is made again, it is another
-    private volatile int partitions;
-    private long patienceMs;
+        @Option(
+                names = "--producer-id",
+                paramLabel = "ID",
+                description = "The producer ID to use in the record keys (default: a random ID).")
+        String producerId = Identity.newProducerId();
+    }
+
+    @Mixin(name = "Connection")
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Mixin(name = "Output")
+    Output output = new Output();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
-        ResilientProducer script = new ResilientProducer();
         PrintWriter errors = new Printer(err, null).writer;
-        return script.common.run(script, new Printer(out, errors).writer, errors, args);
+        return new ResilientProducer().runner().run(new Printer(out, errors).writer, errors, args);
+    }
+
+    Runner runner() {
+        Runner runner = new Runner(this, output, connection);
+        Numbers.registerConverters(runner.commandLine);
+        OptionGroups.install(runner.commandLine);
+        return runner;
     }
 
     @Override
     public Integer call() throws Exception {
-        Summary summary = produce();
-        render(summary);
-        return exitCode(summary);
+        Settings settings = settings();
+        Clients clients = connect(settings.delivery);
+
+        Report report = new Report(clients, settings);
+        Summary summary = new Sender(clients, settings, report).produce();
+        report.conclude(summary);
+        return OK;
     }
 
-    /** Sends until count, duration, {@link #stop()}, an interrupt or a closed stdout; then awaits the outcomes. */
-    public Summary produce() throws Exception {
-        common.writer = event -> written = written.thenRunAsync(event, writers);
-        Thread writer = new Thread(this::writeAndReport, "ledger-writer");
-        Summary summary;
-        try {
-            prepare();
-            writer.start();
-            emit(new ProducerEvent("start", producerId, topic, null, null, null));
-            began = now();
+    // ---- The engine ----
+
+    public record Settings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {}
+
+    /** The rate and the count are totals across the producers. */
+    public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
+        public static final Duration FOREVER = Duration.ofDays(36_500);
+    }
+
+    public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
+        Properties toProperties(Clients clients) {
+            boolean isIdempotent = mode == Mode.RESILIENT && acks.equals("all");
+            Properties properties = clients.propertiesWith(Map.of("acks", acks, "enable.idempotence", isIdempotent));
+            properties.putAll(overrides);
+            // In a transaction, the commit would decide which records count as written.
+            properties.remove("transactional.id");
+            return properties;
+        }
+    }
+
+    /** Performs one run. Other threads may observe it and stop it. Its lock guards the counts and the gaps. */
+    public static class Sender {
+        private static final long TICK_MS = 50;
+        private static final long MIN_SLEEP_NANOS = 1_000_000;
+        private static final long MAX_BLOCK_MS = 1_000;
+        private static final String DEFAULT_DELIVERY_TIMEOUT_MS = "120000";
+        private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(3);
+
+        private final Clients clients;
+        private final Settings settings;
+        private final Pace pace;
+        private final boolean isResilient;
+        private final Listener listener;
+
+        private final List<Lane> lanes = new CopyOnWriteArrayList<>();
+        private final LedgerWriter ledger = new LedgerWriter();
+        private final CountDownLatch stopping = new CountDownLatch(1);
+        private final CountDownLatch ended = new CountDownLatch(1);
+        private final long epochNanos =
+                Duration.between(Instant.EPOCH, Instant.now()).toNanos() - System.nanoTime();
+        private volatile int partitions;
+        private volatile Throwable failure;
+        private long offerTimeoutMs;
+
+        private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
+        private final Map<Integer, Long> lastAcknowledgedSendNanos = new HashMap<>();
+        private final Gaps gaps = new Gaps();
+        private final StallDetector stalls;
+        private long records;
+        private long errors;
+        private long duplicates;
+
+        public Sender(Clients clients, Settings settings, Listener listener) {
+            this.clients = clients;
+            this.settings = settings;
+            this.listener = listener;
+            pace = settings.pace;
+            isResilient = settings.delivery.mode == Mode.RESILIENT;
+            stalls = new StallDetector(gaps, settings.delivery.sendTimeout);
+        }
+
+        /** Sends until the count, the duration, {@link #stop()} or an interrupt. It then waits for the outcomes. */
+        public Summary produce() throws Exception {
+            Thread monitor = new Thread(this::monitor, "ledger-writer");
+            Summary summary;
+            try {
+                connect();
+                listener.onStart();
+                monitor.start();
+                sendAndClose();
+                summary = finish();
+            } finally {
+                lanes.forEach(lane -> lane.abandonAfter(Duration.ZERO));
+                synchronized (this) {
+                    ended.countDown();
+                    notifyAll();
+                }
+                monitor.join();
+                ledger.close();
+            }
+
+            listener.onEnd(summary);
+            if (failure instanceof Error error) {
+                throw error;
+            } else if (failure instanceof Exception exception) {
+                throw exception;
+            }
+            return summary;
+        }
+
+        /** One attempt to send a record. The partitions take turns, and a resent record keeps its partition. */
+        private final class Attempt {
+            final Lane lane;
+            final long seq;
+            final int number;
+            final int partition;
+            final long sentUs = nowUs();
+
+            /** The first attempt remembers whether any attempt of the same record was acknowledged. */
+            final Attempt first;
+
+            boolean isStored;
+            boolean mustOfferAgain;
+            volatile Thread sendingThread;
+
+            Attempt(Lane lane, long seq, Attempt previous) {
+                this.lane = lane;
+                this.seq = seq;
+                number = previous == null ? 1 : previous.number + 1;
+                first = previous == null ? this : previous.first;
+                partition = (int) ((seq - 1 + lane.number - 1) % partitions);
+            }
+
+            Future<RecordMetadata> send() {
+                String key = settings.identity.runId + "/" + lane.id + "/" + seq;
+                String value = "Message " + seq + ", sent " + Instant.EPOCH.plus(sentUs, MICROS);
+                var record = new ProducerRecord<>(settings.topic, partition, key, value);
+                if (number > 1) {
+                    record.headers().add("attempt", String.valueOf(number).getBytes(UTF_8));
+                }
+
+                sendingThread = Thread.currentThread();
+                try {
+                    Future<RecordMetadata> response;
+                    do {
+                        mustOfferAgain = false;
+                        response = lane.producer.send(record, this::onCompletion);
+                    } while (mustOfferAgain);
+                    return response;
+                } catch (KafkaException | IllegalStateException e) {
+                    resolve(NO_OFFSET, e);
+                    if (e instanceof InterruptException) {
+                        throw e;
+                    }
+                    return CompletableFuture.failedFuture(e);
+                }
+            }
+
+            /** If no broker is known or the buffer is full, send() times out before it has accepted the record. */
+            private void onCompletion(RecordMetadata metadata, Exception error) {
+                boolean wasTurnedAway = error instanceof TimeoutException && moment() == Moment.INSIDE_SEND;
+                if (isResilient && wasTurnedAway && MICROSECONDS.toMillis(nowUs() - sentUs) < offerTimeoutMs) {
+                    mustOfferAgain = true;
+                } else {
+                    resolve(metadata == null ? NO_OFFSET : metadata.offset(), error);
+                }
+            }
+
+            /** Records the true outcome, which may arrive long after the naive loop has given up. */
+            void resolve(long offset, Exception error) {
+                try {
+                    settle(this, result(Outcome.of(offset, error, error == null ? null : moment()), offset, error));
+                } catch (IOException | RuntimeException e) {
+                    // The client would swallow an exception from its callback.
+                    fail(e);
+                }
+            }
+
+            Result result(Outcome outcome, long offset, Exception error) {
+                return new Result(lane.id, seq, number, outcome, partition, offset, nowUs() - sentUs, error);
+            }
+
+            /** A callback runs on the sending thread only if it comes from inside send(). */
+            private Moment moment() {
+                if (sendingThread == null || sendingThread == Thread.currentThread()) {
+                    return Moment.INSIDE_SEND;
+                }
+                boolean hasRetried = lane.producer.metrics().values().stream()
+                        .filter(metric -> metric.metricName().name().equals("record-retry-total"))
+                        .anyMatch(metric -> (Double) metric.metricValue() > 0);
+                return hasRetried ? Moment.AFTER_RETRY : Moment.FIRST_TRY;
+            }
+        }
+
+        private void sendAndClose() {
             try {
                 sendOnSchedule();
-                for (Client client : clients) client.end();
+                for (Lane lane : lanes) {
+                    lane.drain();
+                }
             } catch (InterruptedException | InterruptException e) {
-                Thread.interrupted(); // The summary and the ledger's last lines still have to be written.
-                for (Client client : clients) client.end(Duration.ofMillis(3000 / producers));
+                // The flag is cleared, because the summary and the end of the ledger still have to be written.
+                Thread.interrupted();
+                lanes.forEach(lane -> lane.abandonAfter(INTERRUPT_GRACE.dividedBy(pace.producers)));
             }
-            summary = finish();
-        } finally {
-            clients.forEach(client -> client.end(Duration.ZERO));
+        }
+
+        /** The producers take turns. After each sleep, all records that have become due are sent. */
+        private void sendOnSchedule() throws InterruptedException {
+            long startNanos = System.nanoTime();
+            long limitNanos = pace.duration.toNanos();
+            BooleanSupplier isOver = () -> stopping.getCount() == 0 || System.nanoTime() - startNanos >= limitNanos;
+
+            while (records < pace.count) {
+                long dueNanos = (long) (records * 1e9 / pace.recordsPerSecond);
+                long elapsedNanos = System.nanoTime() - startNanos;
+                long sleepNanos = Math.min(dueNanos, limitNanos) - elapsedNanos;
+                if (sleepNanos > 0) {
+                    stopping.await(Math.max(sleepNanos, MIN_SLEEP_NANOS), NANOSECONDS);
+                }
+
+                Lane lane = lanes.get((int) (records % pace.producers));
+                boolean isLate = Math.max(dueNanos, elapsedNanos) >= limitNanos;
+                if (isLate || stopping.getCount() == 0 || isResilient && !lane.awaitRoom(isOver)) {
+                    return;
+                }
+
+                Attempt attempt = begin(new Attempt(lane, records / pace.producers + 1, null));
+                records++;
+                if (isResilient) {
+                    lane.queue.execute(() -> sendOnce(attempt));
+                } else {
+                    resendUntilAcknowledged(attempt, isOver);
+                }
+            }
+        }
+
+        private void sendOnce(Attempt attempt) {
+            try {
+                attempt.send();
+            } catch (InterruptException e) {
+                // The attempt already has its outcome.
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            } finally {
+                attempt.lane.room.release();
+            }
+        }
+
+        /** This is the naive loop. Don't copy it: a timeout doesn't cancel the send, so it creates duplicates. */
+        private void resendUntilAcknowledged(Attempt first, BooleanSupplier isOver) throws InterruptedException {
+            long timeoutMs = settings.delivery.sendTimeout.toMillis();
+            for (Attempt attempt = first; ; attempt = begin(new Attempt(first.lane, first.seq, attempt))) {
+                try {
+                    attempt.send().get(timeoutMs, MILLISECONDS);
+                    return;
+                } catch (ExecutionException e) {
+                    // The callback has reported the error.
+                } catch (java.util.concurrent.TimeoutException e) {
+                    var timeout = new TimeoutException("no acknowledgement within " + timeoutMs + " ms");
+                    listener.onResult(attempt.result(Outcome.INDETERMINATE, NO_OFFSET, timeout));
+                }
+
+                if (isOver.getAsBoolean() || stopping.await((long) (1e9 / pace.recordsPerSecond), NANOSECONDS)) {
+                    return;
+                }
+            }
+        }
+
+        private synchronized Attempt begin(Attempt attempt) {
+            pending.add(attempt);
+            gaps.sent(attempt.partition, attempt.sentUs);
+            return attempt;
+        }
+
+        private void settle(Attempt attempt, Result result) throws IOException {
+            long atUs = attempt.sentUs + result.latencyUs;
+            List<Gap> endedGaps = List.of();
             synchronized (this) {
-                ended.countDown();
+                if (!pending.remove(attempt)) {
+                    return;
+                }
+                attempt.lane.outcomes[result.outcome.ordinal()]++;
+                errors += result.error == null ? 0 : 1;
+                if (settings.ledger.isPresent()) {
+                    ledger.addResult(attempt.lane.number, result, atUs);
+                }
+
+                if (result.outcome == Outcome.ACKNOWLEDGED) {
+                    duplicates += attempt.first.isStored ? 1 : 0;
+                    attempt.first.isStored = true;
+                    lastAcknowledgedSendNanos.put(result.partition, attempt.sentUs * 1000 - epochNanos);
+                    stalls.acknowledged(result.partition, atUs);
+                    endedGaps = gaps.acknowledged(result.partition, atUs);
+                } else {
+                    gaps.unresolved(result.partition);
+                }
                 notifyAll();
             }
-            writer.join();
-            if (ledger != null) ledger.close();
-        }
-        written.get(); // or what --events failed with
-        if (problem instanceof Error e) throw e;
-        if (problem != null) throw (Exception) problem;
-        return summary;
-    }
 
-    // ---- Connect ----
-
-    private void prepare() throws Exception {
-        checkOptions();
-        Properties properties = properties();
-        common.nameCluster(properties);
-        List<Long> startOffsets = startOffsets();
-        partitions = startOffsets.size();
-        for (int number = 1; number <= producers; number++) {
-            String id = producers == 1 ? producerId : producerId + "-" + number;
-            var producer = Common.create(
-                    p -> new KafkaProducer<>(p, new StringSerializer(), new StringSerializer()), properties);
-            clients.add(new Client(number, id, producer));
-        }
-        if (ledgerFile != null) openLedger(startOffsets, properties);
-        if (acks.equals("0")) {
-            common.say("With acks=0, the brokers don't acknowledge records, so every record counts as indeterminate.");
-        }
-    }
-
-    private Properties properties() throws Exception {
-        boolean idempotent = mode == Mode.resilient && acks.equals("all");
-        Properties properties = common.client("acks", acks, "enable.idempotence", idempotent);
-        ClientHints.add(properties, commandProperties, common);
-        // While no broker is known or the buffer is full, send() blocks; it is called again until a message is too old.
-        String given = properties.getProperty("max.block.ms", properties.getProperty("delivery.timeout.ms", "120000"));
-        if (given.strip().matches("\\d{1,15}")) patienceMs = Long.parseLong(given.strip()); // or the client refuses it
-        properties.putIfAbsent("max.block.ms", "" + (mode == Mode.resilient ? 1000 : sendTimeout.toMillis()));
-        properties.remove("transactional.id"); // A transaction would decide what counts as written.
-        return properties;
-    }
-
-    /** Returns the end of each partition, or 0 if one has no leader: a check then reads more than it must. */
-    private List<Long> startOffsets() throws Exception {
-        Map<TopicPartition, OffsetSpec> latest = new LinkedHashMap<>();
-        try (Admin admin = common.admin()) {
-            var all = admin.describeTopics(List.of(topic)).allTopicNames().get();
-            topicId = all.get(topic).topicId().toString();
-            for (var p : all.get(topic).partitions())
-                latest.put(new TopicPartition(topic, p.partition()), OffsetSpec.latest());
-            var ends = admin.listOffsets(latest).all().get();
-            var partitions = latest.keySet().stream();
-            return partitions.map(partition -> ends.get(partition).offset()).toList();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof AuthorizationException denied) {
-                throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + reason(denied));
+            listener.onResult(result);
+            for (Gap gap : endedGaps) {
+                listener.onGap(gap, Phase.ENDED);
             }
-            // A broker may create it at the first send, but with its own defaults: one partition, one replica.
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                String advice = "Create it with './jbang create-topic " + topic + "'.";
-                throw new Exit(FAILED, "Topic " + topic + " does not exist. " + advice);
+        }
+
+        private void connect() throws Exception {
+            TopicStart start = TopicStart.fetch(clients, settings.topic);
+            partitions = start.offsets.size();
+
+            // Each send() blocks only briefly, and is repeated until the record is too old.
+            Properties config = settings.delivery.toProperties(clients);
+            String deliveryTimeout = config.getProperty("delivery.timeout.ms", DEFAULT_DELIVERY_TIMEOUT_MS);
+            String offerTimeout = config.getProperty("max.block.ms", deliveryTimeout);
+            long blockMs = isResilient ? MAX_BLOCK_MS : settings.delivery.sendTimeout.toMillis();
+            config.putIfAbsent("max.block.ms", String.valueOf(blockMs));
+
+            for (int number = 1; number <= pace.producers; number++) {
+                String id = settings.identity.producerId + (pace.producers == 1 ? "" : "-" + number);
+                lanes.add(new Lane(number, id, Clients.create(this::newProducer, config)));
             }
-            if (latest.isEmpty() || !(e.getCause() instanceof RetriableException)) throw e;
-            return Collections.nCopies(latest.size(), 0L);
+            // The client has validated the number by now.
+            offerTimeoutMs = Long.parseLong(offerTimeout.strip());
+
+            if (settings.ledger.isPresent()) {
+                ledger.addHeaders(lanes, settings, config, start);
+                ledger.open(settings.ledger.get(), settings.identity.runId).ifPresent(listener::onLedgerRenamed);
+            }
         }
-    }
 
-    // ---- Send ----
-
-    /** Sends in turn by each client. After a wait, of 1 ms at least, all that is due by then is sent. */
-    private void sendOnSchedule() throws InterruptedException {
-        long start = System.nanoTime();
-        for (long n = 0; n < count; n++) {
-            long due = (long) (n * 1e9 / rate);
-            long now = System.nanoTime() - start;
-            long wait = Math.min(due, duration.toNanos()) - now;
-            if (wait > 0) stopping.await(Math.max(wait, 1_000_000), TimeUnit.NANOSECONDS);
-            if (stopping.getCount() == 0 || Math.max(due, now) >= duration.toNanos()) return;
-            Client client = clients.get((int) (n % producers));
-            while (mode == Mode.resilient && !client.room.tryAcquire(100, TimeUnit.MILLISECONDS))
-                if (stopping.getCount() == 0 || System.nanoTime() - start >= duration.toNanos()) return;
-            messages++;
-            if (mode == Mode.resilient) new Attempt(client, n / producers + 1, 1).enqueue();
-            else sendUntilAcknowledged(client, n / producers + 1, start + duration.toNanos());
+        Producer<String, String> newProducer(Properties config) {
+            return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
         }
-    }
 
-    /** Sends a number again whenever no acknowledgement came in time, though the attempt before may be written. */
-    private void sendUntilAcknowledged(Client client, long seq, long end) throws InterruptedException {
-        for (int number = 1; ; number++) {
-            Attempt attempt = new Attempt(client, seq, number);
-            attempt.begin();
+        /** Writes the ledger and reports progress on its own thread, so that the network threads never wait. */
+        private void monitor() {
+            boolean detectsStalls = isResilient && !settings.delivery.acks.equals("0");
             try {
-                attempt.send().get(sendTimeout.toNanos(), TimeUnit.NANOSECONDS);
-                return;
-            } catch (ExecutionException e) {
-                // is reported
-            } catch (java.util.concurrent.TimeoutException e) {
-                String late = "no acknowledgement within " + sendTimeout.toMillis() + " ms";
-                var timeout = new org.apache.kafka.common.errors.TimeoutException(late);
-                attempt.report(Outcome.indeterminate, -1, timeout, now());
-            }
-            if (System.nanoTime() - end > 0 || stopping.await((long) (1e9 / rate), TimeUnit.NANOSECONDS)) return;
-        }
-    }
-
-    /** One try to send one number. Partitions take turns; a number that is sent again goes to the same one. */
-    private final class Attempt {
-        final Client by;
-        final long seq, sent = now();
-        final int number, partition;
-        private volatile Thread sender; // null: it was never sent
-        private boolean isRefused;
-
-        Attempt(Client by, long seq, int number) {
-            this.by = by;
-            this.seq = seq;
-            this.number = number;
-            partition = (int) ((seq + by.number - 2) % partitions);
-        }
-
-        Future<RecordMetadata> send() {
-            sender = Thread.currentThread();
-            String text = "Message " + seq + ", sent " + Instant.EPOCH.plus(sent, ChronoUnit.MICROS);
-            var record = new ProducerRecord<>(topic, partition, runId + "/" + by.id + "/" + seq, text);
-            if (number > 1) record.headers().add("attempt", ("" + number).getBytes(UTF_8));
-            try {
-                Future<RecordMetadata> sending;
+                boolean isLast;
                 do {
-                    isRefused = false;
-                    sending = by.producer.send(record, (at, error) -> answered(at == null ? -1 : at.offset(), error));
-                } while (isRefused);
-                return sending;
-            } catch (KafkaException | IllegalStateException e) {
-                resolve(-1, e);
-                if (e instanceof InterruptException) throw e;
-                return CompletableFuture.failedFuture(e);
-            }
-        }
-
-        /** Takes an outcome; in resilient mode, a message that the client could not take yet is offered again. */
-        private void answered(long offset, Exception error) {
-            boolean isYoung = mode == Mode.resilient && (now() - sent) / 1000 < patienceMs;
-            isRefused = isYoung && isUnanswered(error) && moment() == Moment.INSIDE_SEND;
-            if (!isRefused) resolve(offset, error);
-        }
-
-        /** Takes the true outcome, perhaps long after the naive loop gave up on it. */
-        void resolve(long offset, Exception error) {
-            long now = now();
-            Outcome outcome = Outcome.of(offset, error, error == null ? null : moment());
-            List<Gap> ended = List.of();
-            try {
-                synchronized (ResilientProducer.this) {
-                    if (!pending.remove(this)) return;
-                    by.outcomes[outcome.ordinal()]++;
-                    if (ledger != null) ledger.add(line(outcome, offset, error, now));
-                    if (error != null) {
-                        errors++;
-                        lastError = error;
+                    isLast = ended.await(TICK_MS, MILLISECONDS);
+                    if (settings.ledger.isPresent()) {
+                        ledger.write();
                     }
-                    if (outcome == Outcome.acknowledged) {
-                        lastAcks.put(partition, sent * 1000 - clock);
-                        notices.endWait(partition, now);
-                        ended = gaps.acknowledged(partition, now);
-                    } else {
-                        gaps.unresolved(partition);
+                    if (detectsStalls) {
+                        pollStalls().ifPresent(listener::onStall);
                     }
-                    ResilientProducer.this.notifyAll();
-                }
-                report(outcome, offset, error, now);
-                emitStalls(ended, true);
-            } catch (Exception e) { // The client would swallow it: end the run, which throws it.
+                    if (!listener.onProgress(acknowledged())) {
+                        stop();
+                    }
+                } while (!isLast);
+            } catch (InterruptedException | RuntimeException e) {
                 fail(e);
             }
         }
 
-        /** Returns when an error came: in the thread that sends, a callback comes from inside send(). */
-        private Moment moment() {
-            if (sender == null || Thread.currentThread() == sender) return Moment.INSIDE_SEND;
-            boolean hasRetried = by.producer.metrics().values().stream()
-                    .filter(metric -> metric.metricName().name().equals("record-retry-total"))
-                    .anyMatch(metric -> (Double) metric.metricValue() > 0);
-            return hasRetried ? Moment.AFTER_RETRY : Moment.FIRST_TRY;
+        /** A stall can't begin after the run, because the client has stopped trying. */
+        private synchronized Optional<Stall> pollStalls() {
+            return stalls.poll(nowUs()).filter(stall -> stall.phase == Phase.ENDED || ended.getCount() > 0);
         }
 
-        /** Has a message wait from now on. */
-        void begin() {
-            synchronized (ResilientProducer.this) {
-                pending.add(this);
-                gaps.sent(partition, sent);
+        /** The producers are closed, so a pending attempt gets no response. One that was never sent has failed. */
+        private Summary finish() throws IOException {
+            String reason = "unresolved at exit";
+            for (Attempt attempt : pending) {
+                boolean wasSent = attempt.sendingThread != null;
+                attempt.resolve(NO_OFFSET, wasSent ? new KafkaException(reason) : new TimeoutException(reason));
             }
+            gaps.end(nowUs()).forEach(gap -> listener.onGap(gap, Phase.ONGOING));
+            if (settings.ledger.isPresent()) {
+                ledger.addEnds(lanes);
+            }
+
+            long failed = count(Outcome.FAILED);
+            long indeterminate = count(Outcome.INDETERMINATE);
+            return new Summary(records, acknowledged(), failed, indeterminate, errors, duplicates, gaps.longest());
         }
 
-        void enqueue() {
-            begin();
-            by.queue.execute(() -> {
-                try {
-                    send();
-                } catch (InterruptException e) {
-                    // it has its outcome
-                } catch (Throwable e) { // such as too little memory
-                    fail(e);
-                } finally {
-                    by.room.release();
+        private void fail(Throwable e) {
+            failure = e;
+            stop();
+        }
+
+        /** Returns the microseconds since 1970. Setting the computer's clock doesn't affect them. */
+        private long nowUs() {
+            return (epochNanos + System.nanoTime()) / 1000;
+        }
+
+        private synchronized long count(Outcome outcome) {
+            return lanes.stream().mapToLong(lane -> lane.count(outcome)).sum();
+        }
+
+        public void stop() {
+            stopping.countDown();
+        }
+
+        public int partitions() {
+            return partitions;
+        }
+
+        public long acknowledged() {
+            return count(Outcome.ACKNOWLEDGED);
+        }
+
+        public synchronized Optional<Gap> longestGap() {
+            return Optional.ofNullable(gaps.longest.get(Gap.WHOLE_TOPIC));
+        }
+
+        /** This takes no lock, so a listener may call it. */
+        public Backlog backlog() {
+            var sentUs = pending.stream().mapToLong(attempt -> attempt.sentUs).summaryStatistics();
+            int size = (int) sentUs.getCount();
+            return size == 0 ? Backlog.NONE : new Backlog(size, Duration.of(nowUs() - sentUs.getMin(), MICROS));
+        }
+
+        /** Waits for the acknowledgement of a record that was <em>sent</em> after the given System.nanoTime(). */
+        public synchronized boolean awaitAckAfter(int partition, long nanos, Duration timeout)
+                throws InterruptedException {
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            while (!isLater(lastAcknowledgedSendNanos.get(partition), nanos)) {
+                long remainingNanos = deadlineNanos - System.nanoTime();
+                if (ended.getCount() == 0 || remainingNanos <= 0) {
+                    return false;
                 }
-            });
-        }
-
-        /** Returns the ledger's line; nearly all are of acknowledged first attempts, and cheap to make. */
-        private String line(Outcome outcome, long offset, Exception error, long now) throws IOException {
-            if (outcome == Outcome.acknowledged && number == 1)
-                return "{\"seq\":" + seq + ",\"partition\":" + partition + ",\"offset\":" + offset + ",\"at\":" + now
-                        + ",\"latencyUs\":" + (now - sent) + (by.number == 1 ? "}" : ",\"by\":" + by.number + "}");
-            Long known = offset < 0 ? null : offset;
-            String why = error == null ? null : error.getClass().getSimpleName() + ": " + error.getMessage();
-            var line = ordered("seq", seq, "attempt", number, "outcome", outcome, "partition", partition);
-            line.putAll(ordered("offset", known, "at", now, "latencyUs", now - sent, "by", by.number, "error", why));
-            return JSON.std.asString(line);
-        }
-
-        /** Reports how it ended; to the naive loop, no answer in time is an error. */
-        void report(Outcome outcome, long offset, Exception error, long now) {
-            Long known = offset < 0 ? null : offset;
-            long latencyUs = now - sent;
-            if (error != null) {
-                String type = error.getClass().getSimpleName();
-                String why = "" + error.getMessage();
-                emit(new SendErrorEvent(
-                        seq, number, outcome.name(), topic, partition, known, latencyUs, by.id, type, why));
-            } else if (known != null) {
-                emit(new AckEvent(seq, number, outcome.name(), topic, partition, offset, latencyUs, by.id));
+                NANOSECONDS.timedWait(this, remainingNanos);
             }
-            if (common.json || rate > 1000) return; // stdout gets events, or a line a second
-            String id = producers == 1 ? "" + seq : seq + " of " + by.id;
-            common.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + printable(reason(error)));
+            return true;
+        }
+
+        /** This compares the difference, because System.nanoTime() may overflow. */
+        public static boolean isLater(Long sentNanos, long nanos) {
+            return sentNanos != null && sentNanos - nanos > 0;
         }
     }
 
-    /** How an attempt ended, in the ledger's words; docs/reference/checks.md defines them. */
-    enum Outcome {
-        acknowledged,
-        failed,
-        indeterminate;
+    /** One producer with its own thread. If it knows no broker, send() blocks, but the schedule must continue. */
+    private static final class Lane {
+        private static final int MAX_QUEUED_RECORDS = 10_000;
+        private static final long POLL_INTERVAL_MS = 100;
 
-        /**
-         * Certainly not written is what send() refused before it took the message, and what a broker did not authorize
-         * at the first try. send() can also throw after it took the message: InvalidProducerEpochException.
-         */
+        final int number;
+        final String id;
+        final Producer<String, String> producer;
+        final long[] outcomes = new long[Outcome.values().length];
+        final ExecutorService queue = Executors.newSingleThreadExecutor();
+        final Semaphore room = new Semaphore(MAX_QUEUED_RECORDS);
+
+        Lane(int number, String id, Producer<String, String> producer) {
+            this.number = number;
+            this.id = id;
+            this.producer = producer;
+        }
+
+        long count(Outcome outcome) {
+            return outcomes[outcome.ordinal()];
+        }
+
+        boolean awaitRoom(BooleanSupplier isOver) throws InterruptedException {
+            while (!room.tryAcquire(POLL_INTERVAL_MS, MILLISECONDS)) {
+                if (isOver.getAsBoolean()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** Waits until each attempt has its outcome. */
+        void drain() throws InterruptedException {
+            queue.shutdown();
+            queue.awaitTermination(Long.MAX_VALUE, NANOSECONDS);
+            producer.close();
+        }
+
+        /** Records that are still queued after the grace period are never sent. */
+        void abandonAfter(Duration grace) {
+            queue.shutdown();
+            try {
+                queue.awaitTermination(grace.toMillis(), MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            queue.shutdownNow();
+            producer.close(grace);
+        }
+    }
+
+    /** Tells a check where to start reading. The ID reveals whether the topic has been recreated since. */
+    private record TopicStart(String id, List<Long> offsets) {
+        static TopicStart fetch(Clients clients, String topic) throws Exception {
+            List<TopicPartition> partitions = new ArrayList<>();
+            String id = null;
+            try (Admin admin = clients.admin(Map.of())) {
+                var found = admin.describeTopics(List.of(topic)).allTopicNames().get();
+                id = found.get(topic).topicId().toString();
+                found.get(topic).partitions().forEach(p -> partitions.add(new TopicPartition(topic, p.partition())));
+
+                var latest = partitions.stream().collect(toMap(p -> p, p -> OffsetSpec.latest()));
+                var ends = admin.listOffsets(latest).all().get();
+                return new TopicStart(
+                        id, partitions.stream().map(p -> ends.get(p).offset()).toList());
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof AuthorizationException) {
+                    throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + missingPermission(topic));
+                } else if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                    // A broker might create it at the first send, but by default with one partition and one replica.
+                    String advice = "Create it with './jbang create-topic " + topic + "'.";
+                    throw new Exit(FAILED, "Topic " + topic + " does not exist. " + advice);
+                } else if (id != null && e.getCause() instanceof RetriableException) {
+                    // A partition has no leader. Starting at 0 only makes the check read more than it needs.
+                    return new TopicStart(id, Collections.nCopies(partitions.size(), 0L));
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** A broker's own message doesn't name the permission, and doesn't always name the topic. */
+    private static String missingPermission(String topic) {
+        return "the principal needs WRITE on topic " + topic + ".";
+    }
+
+    /** Results and gaps arrive on the producers' network threads, so their methods must not block. */
+    public interface Listener {
+        default void onLedgerRenamed(Path unfinishedLedger) {}
+
+        default void onStart() {}
+
+        /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
+        default void onResult(Result result) {}
+
+        default void onGap(Gap gap, Phase phase) {}
+
+        default void onStall(Stall stall) {}
+
+        /** Returns false to stop the run. */
+        default boolean onProgress(long acknowledged) {
+            return true;
+        }
+
+        default void onEnd(Summary summary) throws Exception {}
+    }
+
+    public enum Mode {
+        RESILIENT,
+        NAIVE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The first two parts of each record's key. */
+    public record Identity(String runId, String producerId) {
+        public static String newRunId() {
+            return Output.timestamp(Instant.now()).replaceAll("[^0-9T]", "");
+        }
+
+        public static String newProducerId() {
+            return "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
+        }
+    }
+
+    /** A failed record certainly wasn't written, but an indeterminate one may have been. */
+    public enum Outcome {
+        ACKNOWLEDGED,
+        FAILED,
+        INDETERMINATE;
+
+        final String label = name().toLowerCase(Locale.ROOT);
+
         static Outcome of(long offset, Throwable error, Moment moment) {
-            if (error == null) return offset < 0 ? indeterminate : acknowledged; // acks=0 gives no offset.
-            boolean refused = error instanceof org.apache.kafka.common.errors.TimeoutException
+            if (error == null) {
+                // With acks=0, the client reports success without an offset.
+                return offset < 0 ? INDETERMINATE : ACKNOWLEDGED;
+            } else if (error instanceof AuthorizationException) {
+                return moment == Moment.AFTER_RETRY ? INDETERMINATE : FAILED;
+            }
+
+            // Other errors, such as InvalidProducerEpochException, can come after send() has accepted the record.
+            boolean isRejection = error instanceof TimeoutException
                     || error instanceof RecordTooLargeException
                     || error instanceof SerializationException
                     || error instanceof AuthenticationException
                     || error instanceof InvalidTopicException
                     || error instanceof InterruptException;
-            if (error instanceof AuthorizationException) return moment == Moment.AFTER_RETRY ? indeterminate : failed;
-            return refused && moment == Moment.INSIDE_SEND ? failed : indeterminate;
+            return isRejection && moment == Moment.INSIDE_SEND ? FAILED : INDETERMINATE;
         }
     }
 
+    /** When the client reported an error. */
     enum Moment {
         INSIDE_SEND,
         FIRST_TRY,
         AFTER_RETRY
     }
 
-    /** One client with its number in the ledger, and how many attempts had which outcome. */
-    private static final class Client {
-        final int number;
-        final String id;
-        final KafkaProducer<String, String> producer;
-        final long[] outcomes = new long[Outcome.values().length];
-        /** Sends what is due: a client that knows no broker any more blocks, and the schedule has to go on. */
-        final ExecutorService queue = Executors.newSingleThreadExecutor();
+    public enum Phase {
+        ONGOING,
+        ENDED
+    }
 
-        final Semaphore room = new Semaphore(10_000);
+    private static final long NO_OFFSET = -1;
 
-        Client(int number, String id, KafkaProducer<String, String> producer) {
-            this.number = number;
-            this.id = id;
-            this.producer = producer;
-        }
-
-        /** Waits until each attempt has its outcome. */
-        void end() throws InterruptedException {
-            queue.shutdown();
-            queue.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-            producer.close();
-        }
-
-        /** Gives up after a while: what was not sent by then never will be. */
-        void end(Duration patience) {
-            queue.shutdown();
-            try {
-                queue.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            queue.shutdownNow();
-            producer.close(patience);
+    /** The end of one attempt. The error is null if the client reported success. */
+    public record Result(
+            String producer,
+            long seq,
+            int attempt,
+            Outcome outcome,
+            int partition,
+            long offset,
+            long latencyUs,
+            Exception error) {
+        Long offsetOrNull() {
+            return offset < 0 ? null : offset;
         }
     }
 
-    // ---- Options, results and output ----
+    /** A period without acknowledgements. */
+    public record Gap(int partition, Instant from, Duration length) {
+        static final int WHOLE_TOPIC = -1;
+    }
 
-    private void checkOptions() {
+    /** The gaps exclude the part of a wait that precedes the producer's first acknowledgement. */
+    public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck) {}
+
+    /** The number of records that have no outcome yet, and the age of the oldest one. */
+    public record Backlog(int messages, Duration oldest) {
+        public static final Backlog NONE = new Backlog(0, Duration.ZERO);
+    }
+
+    /** A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
+    public record Summary(
+            long messages,
+            long acknowledged,
+            long failed,
+            long indeterminate,
+            long errors,
+            long duplicates,
+            Map<Integer, Gap> gaps) {
+        /** Returns the number of attempts. */
+        public long sent() {
+            return acknowledged + failed + indeterminate;
+        }
+
+        public Gap longestGap() {
+            return gaps.get(Gap.WHOLE_TOPIC);
+        }
+
+        public List<Gap> partitionGaps() {
+            return gaps.values().stream().filter(gap -> gap.partition >= 0).toList();
+        }
+    }
+
+    /**
+     * Measures the gaps after the first acknowledgement. The topic's gaps run from one acknowledgement to the next. A
+     * partition has a gap only while a record is waiting, because an idle partition isn't an outage.
+     */
+    public static final class Gaps {
+        private final SortedMap<Integer, Long> waitingSinceUs = new TreeMap<>();
+        private final SortedMap<Integer, Gap> longest = new TreeMap<>();
+        private final Map<Integer, Integer> inFlight = new HashMap<>();
+        private long firstAckUs;
+        private long lastAckUs;
+
+        public void sent(int partition, long nowUs) {
+            inFlight.merge(partition, 1, Integer::sum);
+            waitingSinceUs.putIfAbsent(partition, nowUs);
+        }
+
+        /** If an attempt ends without an acknowledgement, its partition keeps waiting. */
+        public void unresolved(int partition) {
+            inFlight.merge(partition, -1, Integer::sum);
+        }
+
+        /** Returns the gaps of the topic and of the partition that this acknowledgement ends. */
+        public List<Gap> acknowledged(int partition, long nowUs) {
+            List<Gap> ended = until(nowUs, Set.of(partition));
+            if (lastAckUs == 0) {
+                firstAckUs = nowUs;
+            }
+            lastAckUs = nowUs;
+
+            if (inFlight.merge(partition, -1, Integer::sum) > 0) {
+                waitingSinceUs.put(partition, nowUs);
+            } else {
+                waitingSinceUs.remove(partition);
+            }
+            return ended;
+        }
+
+        public SortedMap<Integer, Gap> longest() {
+            return new TreeMap<>(longest);
+        }
+
+        /** Returns the gaps that are still open at the end of the run. */
+        List<Gap> end(long nowUs) {
+            return waitingSinceUs.isEmpty() ? List.of() : until(nowUs, waitingSinceUs.keySet());
+        }
+
+        private List<Gap> until(long nowUs, Set<Integer> partitions) {
+            List<Gap> gaps = new ArrayList<>(1 + partitions.size());
+            if (lastAckUs != 0) {
+                gaps.add(measure(Gap.WHOLE_TOPIC, lastAckUs, nowUs));
+                for (int partition : partitions) {
+                    gaps.add(measure(partition, Math.max(waitingSinceUs.get(partition), firstAckUs), nowUs));
+                }
+            }
+            return gaps;
+        }
+
+        private Gap measure(int partition, long fromUs, long toUs) {
+            Gap gap = new Gap(partition, Instant.EPOCH.plus(fromUs, MICROS), Duration.of(toUs - fromUs, MICROS));
+            longest.merge(partition, gap, (a, b) -> b.length.compareTo(a.length) > 0 ? b : a);
+            return gap;
+        }
+    }
+
+    /** Joins overlapping waits into one stall. It shares the gaps' clock readings, so it agrees with the summary. */
+    static final class StallDetector {
+        private final Gaps gaps;
+        private final long limitUs;
+        private boolean isStalled;
+        private long lastRecoveryUs;
+        private long longestFromUs;
+        private long longestUs;
+
+        StallDetector(Gaps gaps, Duration limit) {
+            this.gaps = gaps;
+            limitUs = MICROSECONDS.convert(limit);
+        }
+
+        /** Call this before {@link Gaps#acknowledged}, which forgets when the wait began. */
+        void acknowledged(int partition, long nowUs) {
+            long waitedUs = isStalled ? nowUs - gaps.waitingSinceUs.get(partition) : 0;
+            if (waitedUs > limitUs) {
+                lastRecoveryUs = nowUs;
+            }
+            if (waitedUs > longestUs) {
+                longestUs = waitedUs;
+                longestFromUs = nowUs - waitedUs;
+            }
+        }
+
+        /** Returns a stall once when it begins, and once when every wait that overlaps it has ended. */
+        Optional<Stall> poll(long nowUs) {
+            long oldestUs = gaps.waitingSinceUs.values().stream().reduce(nowUs, Math::min);
+            if (!isStalled && nowUs - oldestUs > limitUs) {
+                isStalled = true;
+                lastRecoveryUs = oldestUs + 1;
+                longestUs = 0;
+                return Optional.of(new Stall(Phase.ONGOING, Duration.of(nowUs - oldestUs, MICROS), Duration.ZERO));
+            } else if (isStalled && oldestUs >= lastRecoveryUs) {
+                isStalled = false;
+                Duration excluded = Duration.of(Math.max(0, gaps.firstAckUs - longestFromUs), MICROS);
+                return Optional.of(new Stall(Phase.ENDED, Duration.of(longestUs, MICROS), excluded));
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Collects the ledger's lines in memory, for one thread to write. See docs/reference/file-formats.md. */
+    static final class LedgerWriter implements Closeable {
+        /** The whole name is compared, because many logs begin with {"level":. */
+        private static final String BEGINNING = "{\"ledger\":";
+
+        private static final int FORMAT_VERSION = 2;
+        private static final int TAIL_BYTES = 1_000;
+
+        private StringBuilder lines = new StringBuilder();
+        private OutputStream out = OutputStream.nullOutputStream();
+        private Path file;
+
+        private void addHeaders(List<Lane> lanes, Settings settings, Properties config, TopicStart start)
+                throws IOException {
+            for (Lane lane : lanes) {
+                add(JSON.std
+                        .composeString()
+                        .startObject()
+                        .put("ledger", FORMAT_VERSION)
+                        .put("run", settings.identity.runId)
+                        .put("producer", lane.id)
+                        .put("topic", settings.topic)
+                        .put("topicId", start.id)
+                        .put("acks", settings.delivery.acks)
+                        .put("idempotent", Boolean.parseBoolean(config.getProperty("enable.idempotence")))
+                        .put("mode", settings.delivery.mode.toString())
+                        .putObject("startOffsets", start.offsets)
+                        .put("ts", Output.timestamp(Instant.now()))
+                        .end()
+                        .finish());
+            }
+        }
+
+        /** Nearly every line is an acknowledged first attempt, which has a short form that is cheap to build. */
+        private void addResult(int by, Result result, long atUs) throws IOException {
+            if (result.outcome == Outcome.ACKNOWLEDGED && result.attempt == 1) {
+                add("{\"seq\":" + result.seq + ",\"partition\":" + result.partition + ",\"offset\":" + result.offset
+                        + ",\"at\":" + atUs + ",\"latencyUs\":" + result.latencyUs
+                        + (by == 1 ? "}" : ",\"by\":" + by + "}"));
+                return;
+            }
+
+            Exception error = result.error;
+            Map<String, Object> line = new LinkedHashMap<>();
+            line.put("seq", result.seq);
+            line.put("attempt", result.attempt);
+            line.put("outcome", result.outcome.label);
+            line.put("partition", result.partition);
+            line.put("offset", result.offsetOrNull());
+            line.put("at", atUs);
+            line.put("latencyUs", result.latencyUs);
+            line.put("by", by);
+            line.put("error", error == null ? null : error.getClass().getSimpleName() + ": " + error.getMessage());
+            add(JSON.std.asString(line));
+        }
+
+        private void addEnds(List<Lane> lanes) throws IOException {
+            for (Lane lane : lanes) {
+                var line = JSON.std.composeString().startObject().put("end", true);
+                line.put("by", lane.number)
+                        .put("sent", LongStream.of(lane.outcomes).sum());
+                for (Outcome outcome : Outcome.values()) {
+                    line.put(outcome.label, lane.count(outcome));
+                }
+                add(line.put("ts", Output.timestamp(Instant.now())).end().finish());
+            }
+        }
+
+        synchronized void add(String line) {
+            lines.append(line).append('\n');
+        }
+
+        void write() {
+            StringBuilder batch;
+            synchronized (this) {
+                batch = lines;
+                lines = new StringBuilder(batch.length() * 5 / 4);
+            }
+
+            try {
+                out.write(batch.toString().getBytes(UTF_8));
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--ledger " + file, e));
+            }
+        }
+
+        /** An unfinished ledger is the only evidence of its run, so this renames it, and returns its new name. */
+        Optional<Path> open(Path file, String runId) {
+            this.file = file;
+            try {
+                if (!Files.exists(file) || Files.isRegularFile(file)) {
+                    return replaceFile(runId);
+                }
+                out = Files.newOutputStream(file);
+                write();
+                return Optional.empty();
+            } catch (IOException e) {
+                throw new Exit(USAGE, Failures.notWritten("--ledger " + file, e));
+            }
+        }
+
+        /** The file gets its name only after its headers, so a killed producer leaves a readable ledger or none. */
+        private Optional<Path> replaceFile(String runId) throws IOException {
+            boolean keepsOld = isUnended(file);
+            Path draft = Files.createFile(Path.of(file + ".new-" + runId));
+            try {
+                // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
+                out = Files.newOutputStream(draft);
+                write();
+                Path kept = keepsOld ? Files.move(file, Path.of(file + ".before-" + runId)) : null;
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+                return Optional.ofNullable(kept);
+            } finally {
+                Files.deleteIfExists(draft);
+            }
+        }
+
+        static boolean isUnended(Path file) throws IOException {
+            if (!Files.exists(file) || Files.size(file) == 0) {
+                return false;
+            }
+
+            try (InputStream in = Files.newInputStream(file)) {
+                if (!new String(in.readNBytes(BEGINNING.length()), UTF_8).equals(BEGINNING)) {
+                    throw new IOException("the existing file isn't a producer ledger");
+                }
+                in.skipNBytes(Files.size(file) - BEGINNING.length() - TAIL_BYTES);
+                return !new String(in.readNBytes(TAIL_BYTES), UTF_8).contains("\n{\"end\":true");
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            out.close();
+        }
+    }
+
+    // ---- From the options to the settings ----
+
+    Settings settings() {
         if (rate <= 0 || producers < 1) {
             throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
         }
-        if ((runId + producerId).contains("/") || runId.isEmpty() || producerId.isEmpty()) {
+        if (Stream.of(ledger.runId, ledger.producerId).anyMatch(id -> id.isEmpty() || id.contains("/"))) {
             throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
         }
+
+        var pace = new Pace(rate, count, duration, producers);
+        var overrides = ClientHints.parse(producer.commandProperties);
+        var delivery = new Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        var identity = new Identity(ledger.runId, ledger.producerId);
+        var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
+        return new Settings(topic, pace, delivery, identity, ledgerFile);
     }
 
-    private void openLedger(List<Long> starts, Properties properties) throws IOException {
-        ledger = new LedgerWriter();
-        Object idempotent = Boolean.parseBoolean(properties.getProperty("enable.idempotence"));
-        for (Client client : clients) {
-            var head = ordered("ledger", 2, "run", runId, "producer", client.id, "topic", topic, "topicId", topicId);
-            head.putAll(ordered("acks", acks, "idempotent", idempotent, "mode", mode, "startOffsets", starts));
-            head.put("ts", timestamp());
-            ledger.add(JSON.std.asString(head));
-        }
-        try {
-            Path kept = ledger.open(ledgerFile.toPath(), runId);
-            if (kept == null) return;
-            common.say(
-                    "The existing ledger %s is incomplete, because its producer was killed or is still running. The"
-                            + " file was renamed to %s.",
-                    ledgerFile, kept);
-        } catch (IOException e) {
-            throw new Exit(USAGE, Common.notWritten("--ledger " + ledgerFile, e));
-        }
+    private Clients connect(Delivery delivery) {
+        Consumer<String> warnings = output::say;
+        Clients clients = connection.resolve(warnings);
+        Properties properties = delivery.toProperties(clients);
+        ClientHints.checkSpelling(properties, warnings);
+
+        // A producer property may have changed the address that is announced.
+        connection.clientsFor(properties);
+        connection.announceCluster(warnings);
+        return clients;
     }
 
-    private int exitCode(Summary summary) {
-        if (summary.sent() == 0 || summary.errors < summary.sent()) {
-            return OK;
-        }
-
-        String silent = isUnanswered(lastError) ? ". " + ClientHints.silent(common) : "";
-        throw new Exit(ALL_FAILED, "Every send failed: " + reason(lastError) + silent);
-    }
-
-    /** Prints the summary to stderr: stdout has the messages. */
-    private void render(Summary s) {
-        String attempts = s.sent() == s.messages ? "" : " (" + countOf(s.sent(), "attempt") + ")";
-        String what = s.acknowledged + " acknowledged, " + s.failed + " failed, " + s.indeterminate + " indeterminate";
-        common.say("Sent %s%s in %.1f s: %s.", countOf(s.messages, "record"), attempts, (now() - began) / 1e6, what);
-        if (s.gaps.isEmpty()) return;
-        common.say(
-                "The longest gap between acknowledgements was %s, starting at %s.",
-                seconds(s.longestGap()), s.longestGap().from);
-        var waits = s.partitionGaps().stream().map(gap -> gap.partition + ": " + seconds(gap));
-        common.say(
-                "Longest stall per partition (excluding the wait for the producer's first acknowledgement): %s.",
-                waits.collect(joining(", ")));
-    }
-
-    /** Returns a count with its noun, such as "1 record" or "3 records". */
-    private static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    private static String seconds(Gap gap) {
-        return seconds(gap.length);
-    }
-
-    private static String seconds(Duration length) {
-        return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
-    }
-
-    /** A time without acknowledgements; partition -1 is the topic as a whole. */
-    public record Gap(int partition, Instant from, Duration length) {}
+    // ---- The output ----
 
     // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
     record ProducerEvent(
@@ -647,357 +1135,257 @@ public class ResilientProducer implements Callable<Integer> {
             String error,
             String message) {}
 
-    record StallEvent(String topic, int partition, Instant from, long ms, boolean ended) {}
+    record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
 
-    /** The end of a run, with the longest gap of each partition and of the topic, -1. */
-    public record Summary(
-            long messages, long acknowledged, long failed, long indeterminate, long errors, Map<Integer, Gap> gaps) {
-        /** Returns the number of attempts: a message may be sent again. */
-        public long sent() {
-            return acknowledged + failed + indeterminate;
+    /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because a disk can be slow. */
+    public static class Events implements Listener {
+        private static final long MIN_STALL_MS = 1_000;
+        private static final int MIN_STALL_RECORDS = 3;
+
+        private final Settings settings;
+        private final BiConsumer<String, Object> sink;
+
+        /** The common pool might start a thread for each event. */
+        private final Executor thread = new ThreadPoolExecutor(0, 1, 1, SECONDS, new LinkedBlockingQueue<>());
+
+        private volatile CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
+
+        public Events(Settings settings, BiConsumer<String, Object> sink) {
+            this.settings = settings;
+            this.sink = sink;
         }
 
-        public Gap longestGap() {
-            return gaps.get(-1);
+        /** The sink must call this from one thread at a time. A write that fails ends the run. */
+        public void writeLater(Runnable write) {
+            lastWrite = lastWrite.thenRunAsync(write, thread);
         }
 
-        public List<Gap> partitionGaps() {
-            return gaps.values().stream().filter(gap -> gap.partition >= 0).toList();
+        @Override
+        public void onStart() {
+            emit(
+                    "producer",
+                    new ProducerEvent("start", settings.identity.producerId, settings.topic, null, null, null));
         }
-    }
 
-    private synchronized void fail(Throwable e) {
-        problem = e;
-        stop();
-    }
-
-    private long[] outcomes() {
-        long[] all = new long[Outcome.values().length];
-        for (Client client : clients) Arrays.setAll(all, i -> all[i] + client.outcomes[i]);
-        return all;
-    }
-
-    /** Ends the run after close(): an attempt without an outcome never gets one. */
-    private Summary finish() throws Exception {
-        for (Attempt attempt : pending) {
-            String end = "unresolved at exit";
-            boolean isKnown = attempt.sender == null; // not to be written
-            attempt.resolve(
-                    -1, isKnown ? new org.apache.kafka.common.errors.TimeoutException(end) : new KafkaException(end));
+        @Override
+        public void onResult(Result r) {
+            String topic = settings.topic;
+            String outcome = r.outcome.label;
+            if (r.error != null) {
+                String type = r.error.getClass().getSimpleName();
+                String text = String.valueOf(r.error.getMessage());
+                Long offset = r.offsetOrNull();
+                var event = new SendErrorEvent(
+                        r.seq, r.attempt, outcome, topic, r.partition, offset, r.latencyUs, r.producer, type, text);
+                emit("send-error", event);
+            } else if (r.outcome == Outcome.ACKNOWLEDGED) {
+                var ack =
+                        new AckEvent(r.seq, r.attempt, outcome, topic, r.partition, r.offset, r.latencyUs, r.producer);
+                emit("ack", ack);
+            }
         }
-        emitStalls(gaps.end(now()), false);
-        for (Client client : clients) {
-            long[] n = client.outcomes;
-            var end = ordered("end", true, "by", client.number, "sent", n[0] + n[1] + n[2], "acknowledged", n[0]);
-            end.putAll(ordered("failed", n[1], "indeterminate", n[2], "ts", timestamp()));
-            if (ledger != null) ledger.add(JSON.std.asString(end));
-        }
-        long[] n = outcomes();
-        emit(new ProducerEvent("end", producerId, topic, n[0], n[1], n[2]));
-        return new Summary(messages, n[0], n[1], n[2], errors, gaps.longest);
-    }
 
-    /** Emits an event if anyone gets it: at high rates, one for each message would cost more than the message. */
-    private void emit(Record event) {
-        if (!common.json && common.events == null && common.listener == nobody) return;
-        common.emit(event);
-    }
-
-    private static Map<String, Object> ordered(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2)
-            fields.put((String) namesAndValues[i], namesAndValues[i + 1]); // JSON leaves out what is null
-        return fields;
-    }
-
-    /** Reports gaps that are longer than the schedule explains. @param ended false: they still last at the end */
-    private void emitStalls(List<Gap> gaps, boolean ended) {
-        for (Gap gap : gaps) {
+        /** A gap becomes an event only if it is longer than the schedule explains. */
+        @Override
+        public void onGap(Gap gap, Phase phase) {
             long ms = gap.length.toMillis();
-            if (ms < Math.max(1000, 3000 / rate)) continue;
-            emit(new StallEvent(topic, gap.partition, gap.from, ms, ended));
-        }
-    }
-
-    /** Writes the ledger every 50 ms and reports progress, in a thread of its own, away from the network threads. */
-    private void writeAndReport() {
-        long printed = 0, printedAt = now();
-        try {
-            for (boolean last = false; !last; ) {
-                last = ended.await(50, TimeUnit.MILLISECONDS);
-                if (ledger != null) ledger.write();
-                if (mode == Mode.resilient && !acks.equals("0")) {
-                    reportWaits();
-                }
-                if (common.out.checkError() || written.isCompletedExceptionally()) stop();
-                double seconds = (now() - printedAt) / 1e6;
-                long sent = acknowledged();
-                if (common.json || rate <= 1000 || sent == printed || seconds < 1 && !last) continue;
-                common.out.printf(Locale.ROOT, "Sent: %d (%.0f a second)%n", sent, (sent - printed) / seconds);
-                printed = sent;
-                printedAt = now();
-            }
-        } catch (IOException e) {
-            fail(new Exit(FAILED, Common.notWritten("--ledger " + ledgerFile, e)));
-        } catch (InterruptedException e) {
-            fail(e);
-        }
-    }
-
-    /** Reports a partition once when it acknowledges nothing while a message waits, and once when that is over. */
-    private synchronized void reportWaits() {
-        boolean isRunning = ended.getCount() > 0;
-        if (isRunning && notices.findOverdue(now(), sendTimeout)) {
-            ClientHints.explainSilence(common);
-        }
-        notices.take().forEach(line -> common.say("%s", line));
-    }
-
-    /** Returns the microseconds since 1970; setting the computer's clock does not change them. */
-    private long now() {
-        return (clock + System.nanoTime()) / 1000;
-    }
-
-    private static boolean isUnanswered(Throwable error) {
-        return error instanceof org.apache.kafka.common.errors.TimeoutException; // or a full buffer, which is one
-    }
-
-    /** Returns why a send failed, or which permission it lacks; brokers name neither that nor always the topic. */
-    private synchronized String reason(Throwable error) {
-        String none = "no acknowledgement for %.1f s";
-        if (isUnanswered(error)) return String.format(Locale.ROOT, none, (now() - Math.max(began, gaps.last)) / 1e6);
-        boolean denied = error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
-        return denied ? "the principal needs WRITE on topic " + topic + "." : error.getMessage();
-    }
-
-    /** Makes lines into a ledger. Adding one is quick; one thread writes what was added since. */
-    static final class LedgerWriter implements Closeable {
-        private StringBuilder lines = new StringBuilder();
-        private OutputStream out;
-
-        synchronized void add(String line) {
-            lines.append(line).append('\n');
-        }
-
-        void write() throws IOException {
-            StringBuilder batch;
-            synchronized (this) {
-                batch = lines;
-                lines = new StringBuilder(batch.length() * 5 / 4);
-            }
-            out.write(batch.toString().getBytes(UTF_8));
-        }
-
-        /**
-         * Names the file only when the heads are in it: a killed producer leaves a readable ledger, or none. A ledger
-         * there that lacks its last line is all that is left of its run: it is renamed. @return its new name, or null
-         */
-        Path open(Path file, String runId) throws IOException {
-            boolean isPipe = Files.exists(file) && !Files.isRegularFile(file);
-            boolean isUnended = !isPipe && isUnended(file);
-            Path begun = isPipe ? file : Files.createFile(Path.of(file + ".new-" + runId));
-            // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
-            out = Files.newOutputStream(begun);
-            try {
-                write();
-            } catch (IOException e) {
-                if (!isPipe) Files.delete(begun);
-                throw new Exit(FAILED, Common.notWritten("--ledger " + file, e));
-            }
-            if (isPipe) return null;
-            Path kept = isUnended ? Files.move(file, Path.of(file + ".before-" + runId)) : null;
-            Files.move(begun, file, StandardCopyOption.ATOMIC_MOVE);
-            return kept;
-        }
-
-        static boolean isUnended(Path file) throws IOException {
-            if (!Files.exists(file) || Files.size(file) == 0) return false;
-            try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-                byte[] head = new byte["{\"ledger\":".length()]; // and not {"level":, as of many logs
-                in.read(head);
-                if (!new String(head, UTF_8).equals("{\"ledger\":"))
-                    throw new IOException("the existing file isn't a producer ledger");
-                in.seek(Math.max(0, in.length() - 1000));
-                byte[] tail = new byte[(int) (in.length() - in.getFilePointer())];
-                in.readFully(tail);
-                return !new String(tail, UTF_8).contains("\n{\"end\":true");
+            if (ms >= MIN_STALL_MS && ms >= MIN_STALL_RECORDS * 1000 / settings.pace.recordsPerSecond) {
+                String from = gap.from.toString();
+                emit("stall", new StallEvent(settings.topic, gap.partition, from, ms, phase == Phase.ENDED));
             }
         }
 
         @Override
-        public void close() throws IOException {
-            if (out != null) out.close();
+        public boolean onProgress(long acknowledged) {
+            return !lastWrite.isCompletedExceptionally();
+        }
+
+        @Override
+        public void onEnd(Summary s) throws Exception {
+            String id = settings.identity.producerId;
+            emit("producer", new ProducerEvent("end", id, settings.topic, s.acknowledged, s.failed, s.indeterminate));
+            lastWrite.get();
+        }
+
+        private void emit(String type, Record event) {
+            sink.accept(type, event);
         }
     }
 
-    /**
-     * Measures times without acknowledgements, from the first one on, in microseconds since 1970: for the topic from
-     * one to the next, for a partition only while a message waits. Having nothing to acknowledge is no outage.
-     */
-    public static final class Gaps {
-        /** Since when a message waits, by partition. */
-        final SortedMap<Integer, Long> waiting = new TreeMap<>();
-        /** The longest gap of each partition that had one, and of the topic, -1. */
-        public final SortedMap<Integer, Gap> longest = new TreeMap<>();
+    /** Prints the records to stdout, and the notices and the summary to stderr. */
+    final class Report extends Events {
+        /** Above this rate, one line per second replaces the lines for the records. */
+        private static final int MAX_LINES_PER_SECOND = 1_000;
 
-        private final Map<Integer, Integer> unresolved = new HashMap<>();
-        private long first, last;
+        private final Clients clients;
+        private final boolean printsEachRecord = !output.json && rate <= MAX_LINES_PER_SECOND;
 
-        public void sent(int partition, long now) {
-            unresolved.merge(partition, 1, Integer::sum);
-            waiting.putIfAbsent(partition, now);
+        /** Without its partition, a late record looks reordered. Programs rely on the piped lines, though. */
+        private final boolean showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
+
+        private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
+        private CompletableFuture<?> stallNotice = stallCause;
+        private volatile Exception lastError;
+        private volatile Reading latest;
+        private Reading start;
+        private Reading printed;
+
+        private record Reading(long acknowledged, long nanos) {
+            double ageSeconds() {
+                return (System.nanoTime() - nanos) / 1e9;
+            }
         }
 
-        /** Takes an end without acknowledgement: the partition goes on waiting. */
-        public void unresolved(int partition) {
-            unresolved.merge(partition, -1, Integer::sum);
+        /** If no event is wanted, the records don't pay for the output's lock. */
+        Report(Clients clients, Settings settings) {
+            super(settings, output.json || output.events != null ? output::emit : (type, event) -> {});
+            this.clients = clients;
+            output.writer = this::writeLater;
         }
 
-        /** Returns the gaps that an acknowledgement ends: the topic's, and its partition's. */
-        public List<Gap> acknowledged(int partition, long now) {
-            List<Gap> ended = until(now, Set.of(partition));
-            if (last == 0) first = now;
-            last = now;
-            if (unresolved.merge(partition, -1, Integer::sum) > 0) waiting.put(partition, now);
-            else waiting.remove(partition);
-            return ended;
+        @Override
+        public void onLedgerRenamed(Path unfinishedLedger) {
+            output.say("The existing ledger " + ledger.file + " is incomplete, because its producer was killed or is"
+                    + " still running. The file was renamed to " + unfinishedLedger + ".");
         }
 
-        /** Returns what still lasts at the end: nothing if no message waits. */
-        List<Gap> end(long now) {
-            return waiting.isEmpty() ? List.of() : until(now, waiting.keySet());
+        @Override
+        public void onStart() {
+            super.onStart();
+            start = new Reading(0, System.nanoTime());
+            latest = start;
+            printed = start;
+            if (producer.acks.equals("0")) {
+                output.say(
+                        "With acks=0, the brokers don't acknowledge records, so every record counts as indeterminate.");
+            }
         }
 
-        private List<Gap> until(long now, Set<Integer> partitions) {
-            if (last == 0) return List.of();
-            List<Gap> gaps = new ArrayList<>(List.of(gap(-1, last, now)));
-            for (int p : partitions) gaps.add(gap(p, Math.max(waiting.get(p), first), now));
-            return gaps;
+        @Override
+        public void onResult(Result result) {
+            super.onResult(result);
+            if (result.error != null) {
+                lastError = result.error;
+            }
+
+            if (printsEachRecord) {
+                String id = result.seq
+                        + (producers == 1 ? "" : " of " + result.producer)
+                        + (showsPartition ? " (partition " + result.partition + ")" : "");
+                String error = result.error == null ? null : Output.printable(explain(result.error));
+                output.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + error);
+            }
         }
 
-        private Gap gap(int partition, long from, long now) {
-            Instant begin = Instant.EPOCH.plus(from, ChronoUnit.MICROS);
-            Gap gap = new Gap(partition, begin, Duration.of(now - from, ChronoUnit.MICROS));
-            longest.merge(partition, gap, (a, b) -> b.length.compareTo(a.length) > 0 ? b : a);
-            return gap;
-        }
-    }
-
-    /**
-     * Announces each long wait of a partition once when it becomes overdue, and once when it ends. The durations come
-     * from the same clock readings as those in {@link Gaps}, so they match the summary.
-     */
-    static final class WaitNotices {
-        private final Gaps gaps;
-        private final Set<Integer> overdue = new HashSet<>();
-        private final List<String> unprinted = new ArrayList<>();
-
-        WaitNotices(Gaps gaps) {
-            this.gaps = gaps;
-        }
-
-        /** Announces the waits that exceed the limit. Returns true if it found some and no other wait was overdue. */
-        boolean findOverdue(long nowUs, Duration limit) {
-            boolean wasQuiet = overdue.isEmpty();
-            gaps.waiting.forEach((partition, sinceUs) -> {
-                Duration waited = Duration.of(nowUs - sinceUs, ChronoUnit.MICROS);
-                if (waited.compareTo(limit) > 0 && overdue.add(partition)) {
-                    add(
-                            "Partition %d hasn't acknowledged a record for %s. The client is still trying.",
-                            partition, seconds(waited));
-                }
-            });
-            return wasQuiet && !overdue.isEmpty();
-        }
-
-        /** Call this before {@link Gaps#acknowledged}, which forgets when the wait began. */
-        void endWait(int partition, long nowUs) {
-            if (!overdue.remove(partition)) {
+        /** The search for the cause has its own thread, because it would delay the ledger for seconds. */
+        @Override
+        public void onStall(Stall stall) {
+            String wait = seconds(stall.longestWait);
+            if (stall.phase == Phase.ONGOING) {
+                String notice = "A record has waited " + wait + " for its acknowledgement. The client is still trying.";
+                Supplier<String> search = () -> " " + ClientHints.explainSilence(clients);
+                stallCause = CompletableFuture.supplyAsync(search, task -> new Thread(task).start());
+                stallNotice = stallCause.exceptionally(e -> "").thenAccept(cause -> output.say(notice + cause));
                 return;
             }
 
-            long sinceUs = gaps.waiting.get(partition);
-            String waited = seconds(Duration.of(nowUs - sinceUs, ChronoUnit.MICROS));
-            long firstAckUs = gaps.last == 0 ? nowUs : gaps.first;
-            if (sinceUs >= firstAckUs) {
-                add("Partition %d is acknowledging records again after %s.", partition, waited);
-                return;
+            flushStallNotice();
+            String excluded = " The summary excludes the " + seconds(stall.beforeFirstAck)
+                    + " before the producer's first acknowledgement.";
+            output.say("The stall has ended. The longest wait was " + wait + "."
+                    + (stall.beforeFirstAck.isZero() ? "" : excluded));
+        }
+
+        /** If the cause hasn't been found yet, this prints the notice without it. */
+        private void flushStallNotice() {
+            stallCause.complete("");
+            stallNotice.join();
+        }
+
+        @Override
+        public boolean onProgress(long acknowledged) {
+            if (acknowledged > latest.acknowledged) {
+                latest = new Reading(acknowledged, System.nanoTime());
+            }
+            if (printed.ageSeconds() >= 1) {
+                printTotal();
+            }
+            return super.onProgress(acknowledged) && !output.out.checkError();
+        }
+
+        private void printTotal() {
+            long total = latest.acknowledged;
+            if (!printsEachRecord && total > printed.acknowledged) {
+                long perSecond = Math.round((total - printed.acknowledged) / printed.ageSeconds());
+                output.print("Sent: " + total + " (" + perSecond + " a second)");
+                printed = new Reading(total, System.nanoTime());
+            }
+        }
+
+        /** Prints the summary, and fails if every send has failed. */
+        void conclude(Summary summary) {
+            printTotal();
+            flushStallNotice();
+
+            boolean hasResent = summary.sent() > summary.messages;
+            String attempts = hasResent ? " (" + countOf(summary.sent(), "attempt") + ")" : "";
+            String sent = countOf(summary.messages, "record") + attempts;
+            String counts = "Sent %s in %.1f s: %d acknowledged, %d failed, %d indeterminate.";
+            output.say(counts, sent, start.ageSeconds(), summary.acknowledged, summary.failed, summary.indeterminate);
+            if (hasResent && summary.failed < summary.sent()) {
+                output.say("The acknowledged attempts include " + countOf(summary.duplicates, "duplicate")
+                        + " from resending. Indeterminate attempts and the client's own retries can also create"
+                        + " duplicates. With a ledger, check-delivery counts them all.");
             }
 
-            String text = "Partition %d acknowledged its first record after %s. The summary excludes the %s before"
-                    + " the producer's first acknowledgement.";
-            add(text, partition, waited, seconds(Duration.of(firstAckUs - sinceUs, ChronoUnit.MICROS)));
+            if (!summary.gaps.isEmpty()) {
+                Gap longest = summary.longestGap();
+                var stalls = summary.partitionGaps().stream().map(gap -> gap.partition + ": " + seconds(gap.length));
+                output.say("The longest gap between acknowledgements was " + seconds(longest.length) + ", starting at "
+                        + longest.from + ". Longest stall per partition (excluding the wait for the producer's first"
+                        + " acknowledgement): " + stalls.collect(joining(", ")) + ".");
+            }
+
+            if (summary.sent() > 0 && summary.errors == summary.sent()) {
+                String cause = lastError instanceof TimeoutException ? ". " + ClientHints.explainSilence(clients) : "";
+                throw new Exit(ALL_FAILED, "Every send failed: " + explain(lastError) + cause);
+            }
         }
 
-        private void add(String format, Object... args) {
-            unprinted.add(String.format(Locale.ROOT, format, args));
-        }
-
-        /** Returns the announcements since the previous call. */
-        List<String> take() {
-            List<String> lines = List.copyOf(unprinted);
-            unprinted.clear();
-            return lines;
-        }
-    }
-
-    // ---- For scripts that are composed of this one ----
-
-    /** The number of messages that have no outcome yet, and the age of the oldest one. */
-    public record Backlog(int messages, Duration oldest) {
-        public static final Backlog NONE = new Backlog(0, Duration.ZERO);
-    }
-
-    /** Returns the current backlog. It takes no lock, so an event listener may call it. */
-    public Backlog backlog() {
-        LongSummaryStatistics sentUs =
-                pending.stream().mapToLong(attempt -> attempt.sent).summaryStatistics();
-        if (sentUs.getCount() == 0) {
-            return Backlog.NONE;
-        }
-        return new Backlog((int) sentUs.getCount(), Duration.of(now() - sentUs.getMin(), ChronoUnit.MICROS));
-    }
-
-    /** Ends {@link #produce()} from another thread. */
-    public void stop() {
-        stopping.countDown();
-    }
-
-    public int partitions() {
-        return partitions;
-    }
-
-    public synchronized long acknowledged() {
-        return outcomes()[0];
-    }
-
-    /** Waits for an acknowledgement of a message <em>sent</em> after a System.nanoTime(), which no set clock moves. */
-    public synchronized boolean awaitAckAfter(int partition, long nanos, Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            boolean isThere = isLater(lastAcks.get(partition), nanos);
-            long left = deadline - System.nanoTime();
-            if (isThere || ended.getCount() == 0 || left <= 0) return isThere;
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+        /** A full buffer is a TimeoutException too, and has the same cause. */
+        private String explain(Exception error) {
+            if (error instanceof TimeoutException) {
+                return String.format(Locale.ROOT, "no acknowledgement for %.1f s", latest.ageSeconds());
+            }
+            boolean isDenied =
+                    error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
+            return isDenied ? missingPermission(topic) : error.getMessage();
         }
     }
 
-    public static boolean isLater(Long sent, long nanos) {
-        return sent != null && sent - nanos > 0; // the difference, since a System.nanoTime() may overflow
+    private static String countOf(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
-    public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
-    public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
+    private static String seconds(Duration length) {
+        return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
+    }
 
-    public static final String VERSION = "0.2.0";
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
 
-    /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
+    public static final int OK = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int UNREACHABLE = 10;
+    public static final int ALL_FAILED = 16;
+    public static final int INTERRUPTED = 130;
+
+    /** An expected failure. Its message states the problem and the fix. */
     public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
         public final int code;
 
-        public Exit(int code, String sentence) {
-            super(sentence);
+        public Exit(int code, String message) {
+            super(message);
             this.code = code;
         }
 
@@ -1007,554 +1395,251 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** The options of every script, what it prints, and how it reaches the cluster. */
-    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab " + VERSION)
-    public static class Common {
-        public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
-        /** What cluster up writes for clients. */
-        static final Path LAB_CLIENT = Path.of(
-                System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
-                "cluster/client.properties");
+    /** Explains two problems that a Kafka client doesn't: a misspelled property, and missing acknowledgements. */
+    public static final class ClientHints {
+        /** Clients in other languages use librdkafka, which has its own names. */
+        private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
+                "sasl.username", "sasl.jaas.config",
+                "sasl.password", "sasl.jaas.config",
+                "ssl.ca.location", "ssl.truststore.location");
 
-        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
-        private static final String UNKNOWN_DOCKER_HOSTS =
-                "Cannot connect to Kafka at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: the host name is unknown\\.";
+        /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
+        private static final double MIN_SIMILARITY = 0.65;
 
-        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+        private static final int LOOKUP_MS = 3_000;
+        private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Matches a client property with a secret, which must not be copied into a log. Group 1 is its name. */
-        private static final String SECRET_PROPERTY = "(?s)((?:password|secret|jaas\\.config|\\.key))=.*";
+        /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
+        public static Map<String, String> parse(List<String> pairs) {
+            Map<String, String> properties = new LinkedHashMap<>();
+            for (String pair : pairs) {
+                int equals = pair.indexOf('=');
+                if (equals < 1) {
+                    throw new Exit(USAGE, "The property '" + pair + "' must have the form NAME=VALUE.");
+                }
+                properties.put(pair.substring(0, equals), pair.substring(equals + 1));
+            }
+            return properties;
+        }
 
-        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
-        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
-        public boolean json;
+        /** A client silently ignores a property that it doesn't know. */
+        public static void checkSpelling(Properties properties, Consumer<String> warnings) {
+            for (String name : properties.stringPropertyNames()) {
+                String unknown = "The Kafka client has no property " + name + ".";
+                correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
+            }
+        }
 
-        @Option(
-                names = "--events",
-                paramLabel = "FILE",
-                description = "Append the command's events to this file in JSON Lines format.")
-        public File events;
+        static Optional<String> correct(String name) {
+            // Most names belong to the producer, and the other clients' names take time to load.
+            if (ProducerConfig.configNames().contains(name)) {
+                return Optional.empty();
+            }
 
-        @Option(
-                names = {"-v", "--verbose"},
-                description = "Show stack traces and the Kafka client's log messages.")
-        public boolean verbose;
+            Set<String> known = new TreeSet<>(ProducerConfig.configNames());
+            known.addAll(ConsumerConfig.configNames());
+            known.addAll(AdminClientConfig.configNames());
+            String closest = Collections.max(known, Comparator.comparing(other -> similarity(name, other)));
+            boolean isTypo = !known.contains(name) && similarity(name, closest) > MIN_SIMILARITY;
+            return Optional.ofNullable(LIBRDKAFKA_NAMES.getOrDefault(name, isTypo ? closest : null));
+        }
 
+        /** Returns the share of the name's letter pairs that occur in the other name. A shorter name wins a tie. */
+        private static double similarity(String name, String other) {
+            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
+            long shared = IntStream.range(1, written.length())
+                    .filter(i -> other.contains(written.substring(i - 1, i + 1)))
+                    .count();
+            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
+        }
+
+        /** Names the bootstrap and advertised addresses that don't respond. This can take several seconds. */
+        static String explainSilence(Clients clients) {
+            List<Node> nodes = Endpoint.parse(clients.addresses());
+            var timeouts = Map.of("default.api.timeout.ms", LOOKUP_MS, "request.timeout.ms", LOOKUP_MS);
+            try (Admin admin = clients.admin(timeouts)) {
+                nodes.addAll(admin.describeCluster().nodes().get());
+            } catch (Exception e) {
+                // The bootstrap addresses can still be probed.
+            }
+
+            String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
+            var silent = Endpoint.probeAll(nodes, PROBE_TIMEOUT_MS, protocol);
+            silent.remove(Endpoint.USABLE);
+            return silent.isEmpty()
+                    ? "Run './jbang watch-isr' to see which partitions are affected."
+                    : "There is no response from " + String.join(",", silent.values()) + ".";
+        }
+    }
+
+    /**
+     * Creates the Kafka clients for one cluster.
+     *
+     * @param clusterName how an error message refers to the cluster
+     */
+    public record Clients(Properties properties, Duration timeout, String clusterName) {
+        private static final int PROBE_TIMEOUT_MS = 1_500;
+
+        public String addresses() {
+            return properties.getProperty("bootstrap.servers");
+        }
+
+        public String protocol() {
+            return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        /** Returns a copy of the client properties with the overrides applied. */
+        public Properties propertiesWith(Map<String, ?> overrides) {
+            Properties copy = (Properties) properties.clone();
+            overrides.forEach((name, value) -> copy.put(name, String.valueOf(value)));
+            return copy;
+        }
+
+        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
+        public Admin admin(Map<String, ?> overrides) {
+            Properties config = propertiesWith(overrides);
+            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
+
+            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
+            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
+            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
+            return create(Admin::create, config);
+        }
+
+        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
+        public String usableAddresses(Endpoint.State... tolerated) {
+            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            if (found.containsKey(Endpoint.USABLE)) {
+                return found.get(Endpoint.USABLE);
+            }
+            for (Endpoint.State state : tolerated) {
+                if (found.containsKey(state)) {
+                    return found.get(state);
+                }
+            }
+
+            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
+            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Calls a client's constructor, and reports rejected properties as a usage error. */
+        public static <T> T create(Function<Properties, T> constructor, Properties config) {
+            try {
+                return constructor.apply(config);
+            } catch (KafkaException e) {
+                boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
+                if (usesSasl && !config.containsKey("sasl.jaas.config")) {
+                    throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
+                }
+                throw Failures.invalidProperties(e);
+            }
+        }
+    }
+
+    /** Turns the options that select a cluster into client properties. */
+    public static class ConnectionOptions {
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
-                        + "lab's cluster).",
-                defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
+                defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
-                        + "$$KAFKA_COMMAND_CONFIG).",
+                description = "A file of client properties, such as TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
         @Option(
                 names = "--timeout",
                 paramLabel = "DURATION",
-                description = "How long to wait before giving up (default: 30s). Specify a duration such as 500ms"
-                        + " or 2m.")
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
-        @Spec(Spec.Target.MIXEE)
-        public CommandLine.Model.CommandSpec spec;
+        @CommandLine.Spec
+        CommandLine.Model.CommandSpec spec;
 
-        public PrintWriter out, err;
-        public Consumer<Map<String, Object>> listener = event -> {};
-        public Executor writer = Runnable::run; // of events: a thread of its own where a disk may be slow
-        public Duration patience = Duration.ofSeconds(10); // of Ctrl-C with a script that cleans up
-        // A script may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut, originalErr;
-        private volatile int errorColumns;
-        private boolean isClusterFixed;
-        private boolean isAddressFromCaller;
-        private final Set<String> said = ConcurrentHashMap.newKeySet();
-
-        /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
-        public int run(Callable<Integer> script, PrintWriter out, PrintWriter err, String... args) {
-            Thread worker = Thread.currentThread();
-            CompletableFuture<Void> end = new CompletableFuture<>();
-            Thread hook = new Thread(() -> {
-                worker.interrupt();
-                end.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
-                        .join();
-            });
-            Runtime.getRuntime().addShutdownHook(hook);
-            try {
-                int code = commandLine(script, out, err).execute(args);
-                // ./jbang replaces the CDS archive of a run that ended before it used most classes.
-                String archive = System.getProperty("kl_archive");
-                if (archive != null && (code == USAGE || code == UNREACHABLE)) new File(archive + ".few").mkdir();
-                out.flush(); // of a Printer, checkError() does not
-                boolean isLost = out.checkError() && StandardStream.isStdoutOnDisk();
-                String lost = "The output couldn't be written. Check whether the disk is full.";
-                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
-                if (code != OK && hook.getState() != Thread.State.NEW) {
-                    return INTERRUPTED;
-                }
-                return isLost && code == OK ? explain(new Exit(FAILED, lost)) : code;
-            } catch (OutOfMemoryError e) {
-                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
-                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
-            } finally {
-                err.flush();
-                if (hook.getState() == Thread.State.NEW) Runtime.getRuntime().removeShutdownHook(hook);
-                end.complete(null);
+        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        public Clients resolve(Consumer<String> warnings) {
+            // A shell disables a variable for one command by setting it to an empty string.
+            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
+                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
             }
-        }
-
-        /**
-         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
-         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
-         */
-        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            CommandLine line = embeddedCommandLine(script, err, listener);
-            // The caller sets the required options later, so their absence isn't an error.
-            line.getCommandSpec().parser().collectErrors(true);
-            line.parseArgs();
-        }
-
-        /** Like {@link #embed}, but takes the options from a command line. */
-        public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
-            return script;
-        }
-
-        private CommandLine embeddedCommandLine(
-                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            this.listener = listener;
-            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
-        }
-
-        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
-        public void connectTo(String bootstrapServer, Path commandConfig) {
-            this.commandConfig = commandConfig;
-            if (bootstrapServer != null) {
-                this.bootstrapServer = bootstrapServer;
-                isAddressFromCaller = true;
+            if (Path.of("").equals(commandConfig)) {
+                commandConfig = null;
             }
-        }
 
-        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
-        public boolean hasExplicitAddress() {
-            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
-        }
-
-        protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
-            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-            this.out = out;
-            this.err = err;
-            originalOut = out;
-            originalErr = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
-            Numbers.registerConverters(line);
-            HelpLayout.install(line);
-            return line.setOut(out)
-                    .setErr(err)
-                    .setCaseInsensitiveEnumValuesAllowed(true)
-                    .setParameterExceptionHandler((e, a) -> explain(usageError(e.getMessage())))
-                    .setExecutionExceptionHandler((e, cli, parsed) -> explain(e));
-        }
-
-        /** picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private static Exit usageError(String message) {
-            return new Exit(
-                    USAGE, message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "") + " (see --help)");
-        }
-
-        private int explain(Exception problem) {
-            if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
-            Exit exit = exit(problem);
-            say("%s", exit.getMessage());
-
-            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
-            if (dockerHosts.matches() && isLabRunning()) {
-                suggestLabAddresses(dockerHosts.group(1));
+            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+                useLabHome(warnings);
             }
-            return exit.code;
-        }
 
-        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
-        private static boolean isLabRunning() {
-            if (hasRunningNode()) {
-                return true;
+            Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+                properties.put("bootstrap.servers", bootstrapServer);
             }
-            return System.getenv("KRAFT_LAB_HOME") == null
-                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
-                            .containsKey("");
+            return clientsFor(properties);
         }
 
-        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
-        private void suggestLabAddresses(String dockerAddresses) {
-            String labAddresses = labAddresses();
-            List<String> typed = spec.commandLine().getParseResult().originalArgs();
-            List<String> corrected = new ArrayList<>(typed);
-            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
-            if (corrected.equals(typed)) {
-                // The addresses came from a file or a variable. The option overrides both.
-                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
-            }
-            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
-
-            say("These host names work only inside Docker. The lab's cluster is running on this");
-            say("machine. To connect to it, run:");
-            say("  %s", Invocation.command(spec.name(), corrected));
-        }
-
-        private static String labAddresses() {
-            try {
-                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
-            } catch (IOException e) {
-                // A cluster with the default ports doesn't need this file.
-                return LAB_NODES;
-            }
-        }
-
-        /** Returns how a script ends that an exception has ended. */
-        public Exit exit(Throwable e) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) return new Exit(exit.getExitCode(), e.getMessage());
-            if (e instanceof InterruptedException) return new Exit(INTERRUPTED, "Interrupted.");
-            if (e instanceof AuthenticationException) {
-                return unreachable(reason(e));
-            }
-            if (e instanceof AuthorizationException) {
-                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
-            }
-            if (e instanceof org.apache.kafka.common.errors.TimeoutException) return unreachable(Endpoint.MUTE);
-            if (e instanceof ConfigException) return refused(e);
-            if (e.getCause() != null) return exit(e.getCause());
-            String problem = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(FAILED, problem + " (use -v to see the stack trace)");
-        }
-
-        /** Returns in words what went wrong. The first cause knows most, but of some only the class says it. */
-        public static String reason(Throwable e) {
-            if (e.getCause() != null) return reason(e.getCause());
-            String why = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-            if (why != null) return why;
-            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
-            return kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
-        }
-
-        public static String notWritten(String file, IOException e) {
-            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
-        }
-
-        /** Prints a sentence to stdout, unless --json is set. On a terminal, it is wrapped between words. */
-        public void print(String sentence) {
-            if (!json) {
-                out.println(TerminalWidth.wrap(sentence, TerminalWidth.of(originalOut)));
-            }
-        }
-
-        /** Prints a line of progress or a warning to stderr. */
-        public void say(String format, Object... args) {
-            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
-            err.println(TerminalWidth.wrap(Invocation.adapt(printable(message)), errorWidth()));
-        }
-
-        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
-        int errorWidth() {
-            if (errorColumns == 0) {
-                errorColumns = TerminalWidth.of(originalErr);
-            }
-            return errorColumns;
-        }
-
-        void sayOnce(String warning) {
-            if (said.add(warning)) say("%s", warning);
-        }
-
-        public void emit(String type, Object... pairs) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (int i = 0; i < pairs.length; i += 2) fields.put((String) pairs[i], pairs[i + 1]);
-            emit(type, fields);
-        }
-
-        /** Emits an event that is defined by a record. See {@link EventRecords}. */
-        public void emit(Record event) {
-            emit(EventRecords.type(event), EventRecords.fields(event));
-        }
-
-        /** Writes an event to --events, to the listener, and with --json to stdout. */
-        public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = newEvent(spec.name(), type, fields);
-            writer.execute(() -> write(event));
-        }
-
-        private void write(Map<String, Object> event) {
-            listener.accept(event);
-            try {
-                if (json || events != null) {
-                    publish(jsonLine(event));
-                }
-            } catch (IOException e) {
-                throw new Exit(FAILED, notWritten("--events " + events, e));
-            }
-        }
-
-        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
-        public void publish(String line) throws IOException {
-            if (json) {
-                out.println(line);
-            }
-            if (events != null) {
-                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
-            }
-        }
-
-        /** Returns an Admin of the addresses that answer, else of those that may: it stays with a paused broker. */
-        public Admin admin(Object... pairs) {
-            Properties properties = client(pairs);
-            properties.put("bootstrap.servers", usable(properties, Endpoint.MUTE));
-            int ms = new AdminClientConfig(properties).getInt("request.timeout.ms"); // may be above --timeout
-            properties.put("request.timeout.ms", "" + Math.min(ms, timeout.toMillis()));
-            properties.putIfAbsent("default.api.timeout.ms", "" + timeout.toMillis());
-            return create(Admin::create, properties);
-        }
-
-        /**
-         * Makes all clients connect to this cluster. Otherwise, the default ports would lead to the cluster in
-         * the user's home, which may have other ports.
-         *
-         * @param settings the file with the client properties, or null
-         */
-        public void useOnly(String addresses, Path settings) {
-            bootstrapServer = addresses;
-            commandConfig = settings;
-            isClusterFixed = true;
-        }
-
-        /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
-        public Properties client(Object... pairs) {
-            if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = hasExplicitAddress();
-            if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
-            if (("" + commandConfig).isEmpty()) commandConfig = null;
-            boolean isLab = bootstrapServer.equals(LAB_NODES);
-            if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
-                commandConfig = LAB_CLIENT;
-            }
-            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
-                sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
-                        + " cluster. Run './jbang cluster status' to find out.");
-            }
-            Properties properties = new Properties();
-            try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
-                        .originals());
-            } catch (IOException | IllegalArgumentException e) {
-                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
-            }
-            if (!isTyped) bootstrapServer = properties.getProperty("bootstrap.servers", bootstrapServer);
-            bootstrapServer = bootstrapServer.replaceAll("\\h", " "); // a web page has other blanks as well
+        /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
+        public Clients clientsFor(Properties properties) {
+            bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
-            for (int i = 0; i < pairs.length; i += 2) properties.put("" + pairs[i], "" + pairs[i + 1]);
-            return properties;
+            return new Clients(properties, timeout, clusterName());
         }
 
-        /** Returns the clients' security.protocol. */
-        public String protocol() {
-            return client().getProperty("security.protocol", "PLAINTEXT");
+        /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
+        public void announceCluster(Consumer<String> warnings) {
+            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+                warnings.accept("Using the cluster at " + bootstrapServer + ".");
+            }
         }
 
-        /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        private static boolean isHomeDown() {
-            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        public boolean hasExplicitAddress() {
+            return spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
-        private static boolean hasRunningNode() {
-            File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
+        String clusterName() {
+            return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        private static boolean runs(File node) {
+        void useLabHome(Consumer<String> warnings) {
+            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
+                commandConfig = LabCluster.CLIENT_FILE;
+            }
+            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                        + " another cluster. Run './jbang cluster status' to find out.");
+            }
+        }
+
+        /** Kafka's config providers replace placeholders such as ${env:NAME}. */
+        Properties readCommandConfig() {
             try {
-                Object pid = JSON.std.mapFrom(new File(node, "node.json")).get("pid");
-                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
-            } catch (IOException | RuntimeException e) {
-                return false; // it is no node, or has never run
-            }
-        }
-
-        /** Returns the bootstrap addresses without an obstacle, else those with a tolerated one, or ends with 10. */
-        public String usable(Properties properties, String... tolerated) {
-            String protocol = properties.getProperty("security.protocol", "PLAINTEXT");
-            Map<String, String> found = Endpoint.obstacles(nodes(bootstrapServer), 1_500, protocol);
-            if (found.containsKey("")) return found.get("");
-            for (String obstacle : tolerated) if (found.containsKey(obstacle)) return found.get(obstacle);
-            throw unreachable(String.join(". At another address, ", found.keySet()));
-        }
-
-        public Exit unreachable(String why) {
-            String settings = commandConfig == null ? "" : " with the settings in " + commandConfig;
-            String problem = why.replace("NotAfter:", "the certificate expired on");
-            String target = bootstrapServer + settings;
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + target + ": " + problem + ".");
-        }
-
-        /** Parses HOST:PORT,... into nodes with the ids -1, -2, ... */
-        public static List<Node> nodes(String addresses) {
-            List<Node> nodes = new ArrayList<>();
-            for (String address : addresses.strip().split("\\s*,\\s*")) {
-                Integer port = Utils.getPort(address);
-                String wrong = "'" + address + "' is not a broker address. Use HOST:PORT, as in localhost:9092.";
-                if (port == null || port > 65_535) throw new Exit(USAGE, wrong);
-                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
-            }
-            return nodes;
-        }
-
-        /** Makes a client, or ends with 2 and what it has against its properties. */
-        public static <T> T create(Function<Properties, T> constructor, Properties properties) {
-            try {
-                return constructor.apply(properties);
-            } catch (KafkaException e) {
-                boolean isSasl = properties.getProperty("security.protocol", "").startsWith("SASL");
-                if (!isSasl || properties.containsKey("sasl.jaas.config")) throw refused(e);
-                throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
-            }
-        }
-
-        private static Exit refused(Throwable e) {
-            if (e.getCause() != null) return refused(e.getCause());
-            String why = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(USAGE, "The Kafka client rejected its properties: " + why + ".");
-        }
-
-        /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
-        public void nameCluster(Properties client) {
-            String at = client.getProperty("bootstrap.servers");
-            if (!hasExplicitAddress() && !isLab(at)) {
-                sayOnce("Using the cluster at " + at + ".");
-            }
-        }
-
-        /** Whether addresses are those of the lab's own nodes. */
-        static boolean isLab(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
-        }
-    }
-
-    /** Returns a text from a cluster, record or file with everything escaped that could forge a line or a colour. */
-    public static String printable(Object value) {
-        var control = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]").matcher("" + value);
-        IntFunction<String> escape = half -> String.format(Locale.ROOT, "\\\\u%04x", half);
-        return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
-    }
-
-    /** Returns an event with the current time. The source is the name of the command that observed it. */
-    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", timestamp());
-        event.put("source", source);
-        event.put("type", type);
-        event.putAll(fields);
-        return event;
-    }
-
-    public static String jsonLine(Map<String, Object> event) throws IOException {
-        return printable(JSON.std.asString(event));
-    }
-
-    public static String timestamp() {
-        return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
-    }
-
-    /** Parses durations and client property files. */
-    public static final class InputParser {
-        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-        private static final Map<String, Integer> MILLIS_PER_UNIT =
-                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-
-        /** A decoder substitutes this character for invalid bytes. */
-        private static final String REPLACEMENT_CHARACTER = "\ufffd";
-
-        private static final String BYTE_ORDER_MARK = "\ufeff";
-
-        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
-        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-
-        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
-        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
-
-        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration parseDuration(String text) {
-            String normalized = text.strip().toLowerCase(Locale.ROOT);
-            if (normalized.matches("[\\d.]+")) {
-                normalized += "s";
-            }
-            if (!normalized.matches("(" + DURATION_PART + ")+")) {
-                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
-            }
-
-            double totalMs = 0;
-            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
-            while (parts.find()) {
-                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
-            }
-            return Duration.ofMillis(Math.round(totalMs));
-        }
-
-        /**
-         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
-         *
-         * @param file the file to read, or null for empty properties
-         */
-        public static Properties readProperties(Path file) throws IOException {
-            Properties properties = new Properties();
-            if (file == null) {
+                Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+                properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 return properties;
+            } catch (IOException | IllegalArgumentException e) {
+                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
-
-            byte[] bytes = readBytes(file);
-            String text = new String(bytes, UTF_8);
-            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
-            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
-                text = new String(bytes, UTF_16);
-            }
-            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
-            if (isLatin1) {
-                text = new String(bytes, ISO_8859_1);
-            }
-            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
-
-            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
-            }
-            return properties;
-        }
-
-        private static byte[] readBytes(Path file) throws IOException {
-            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPE_CONTENTS.put(file, bytes);
-            }
-            return bytes;
         }
     }
 
-    /** Finds out why a client cannot use a node: clients do not say that, they only time out. */
+    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
     public static final class Endpoint {
-        static final String CONTROLLER = "the port belongs to a controller. Specify a broker's port instead";
-        public static final String MUTE =
-                "there is no response. Run './jbang find-controller' to see which nodes are down";
-        static final String NOBODY = "nothing is listening there. Start a cluster with './jbang cluster up', or"
-                + " specify your own with --bootstrap-server";
-        static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
+        public record State(String problem) {}
 
-        /** The first version of the DescribeCluster request that can include fenced brokers. */
-        private static final short LISTS_FENCED_BROKERS = 2;
+        public static final State USABLE = new State("");
+        public static final State CONTROLLER =
+                new State("the port belongs to a controller. Specify a broker's port instead");
+        public static final State SILENT =
+                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
+                + " './jbang cluster up', or specify your own with --bootstrap-server");
+
+        /** In place of a security.protocol, this asks only whether Kafka responds. */
+        public static final String ANY = "any";
 
         private static final int TLS_ALERT = 0x15;
         private static final int TLS_HANDSHAKE = 0x16;
@@ -1562,100 +1647,83 @@ public class ResilientProducer implements Callable<Integer> {
         /** A broker may take this many times as long to respond as the bootstrap server did. */
         private static final int SLOWDOWN_TOLERATED = 4;
 
-        /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
-        public static boolean answers(String host, int port, int timeoutMs) {
-            return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
-        }
-
-        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
-        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
-            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
-        }
-
-        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
-        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
-            try {
-                return !isAnotherNode(node, timeoutMs, protocol);
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SSLException;
-            }
-        }
-
-        /**
-         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
-         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
-         *
-         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
-         */
-        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                return false;
-            }
-
-            try {
-                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
-                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-                Map<Integer, Node> brokers;
-                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
-                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
-                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
-                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
-                } else {
-                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
+        public static List<Node> parse(String addresses) {
+            List<Node> nodes = new ArrayList<>();
+            for (String address : addresses.strip().split("\\s*,\\s*")) {
+                Integer port = Utils.getPort(address);
+                if (port == null || port > 65_535) {
+                    String advice = "Use HOST:PORT, as in localhost:9092.";
+                    throw new Exit(USAGE, "'" + address + "' is not a broker address. " + advice);
                 }
-                return !brokers.isEmpty() && !brokers.containsKey(node.id());
-            } catch (IOException | RuntimeException e) {
-                // Kafka has responded once, and nothing proves that it is another node.
-                return false;
+                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
             }
+            return nodes;
         }
 
-        /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */
-        static Map<String, String> obstacles(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Map<String, CompletableFuture<String>> why = new LinkedHashMap<>();
-            for (Node node : nodes)
-                why.computeIfAbsent(
-                        Utils.formatAddress(node.host(), node.port()),
-                        at -> supplyAsync(() -> obstacle(node, timeoutMs, protocol), task -> new Thread(task).start()));
-            return why.keySet().stream().collect(groupingBy(at -> why.get(at).join(), TreeMap::new, joining(",")));
+        public static String address(Node node) {
+            return Utils.formatAddress(node.host(), node.port());
         }
 
-        /** Returns why a client of this security.protocol cannot use a node, or "". */
-        private static String obstacle(Node node, int timeoutMs, String protocol) {
-            boolean isPlain = protocol.equals("PLAINTEXT");
-            String hangUp = MUTE;
+        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
+            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
+        }
+
+        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
+            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        }
+
+        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
+        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
+            Executor newThread = task -> new Thread(task).start();
+            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+            for (Node node : nodes) {
+                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
+                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
+            }
+            Function<String, State> awaitState = address -> states.get(address).join();
+            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
+        }
+
+        private static State probe(Node node, int timeoutMs, String protocol) {
+            State afterDisconnect = SILENT;
             try {
                 long startNanos = System.nanoTime();
-                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
                 long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) return "security.protocol requires TLS, but the listener doesn't use it";
-                if (!isPlain) return "";
-                if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
-                hangUp = "the broker requires authentication. Set security.protocol=SASL_PLAINTEXT in the"
-                        + " --command-config file";
-                var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
-                // Clients go on to the addresses that it names.
+                if (protocol.endsWith("SSL")) {
+                    return new State("security.protocol requires TLS, but the listener doesn't use it");
+                } else if (!protocol.equals("PLAINTEXT")) {
+                    return USABLE;
+                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                    return CONTROLLER;
+                }
+
+                // A client continues with the addresses in the metadata, so one of those must work too.
+                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
+                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
                 int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty()
-                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
-                Node broker = brokers.iterator().next();
-                return "the cluster advertises the address " + broker.host() + ":" + broker.port()
-                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
+                    return USABLE;
+                }
+                return new State("the cluster advertises the address " + address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers");
             } catch (SSLException e) {
-                String advice = "Set security.protocol=SSL in the --command-config file";
-                return isPlain ? "the listener requires TLS. " + advice : "";
+                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
             } catch (UnknownHostException e) {
-                return "the host name is unknown";
+                return new State("the host name is unknown");
             } catch (ConnectException | NoRouteToHostException e) {
-                return NOBODY;
+                return CLOSED;
             } catch (ProtocolException e) {
-                return "the server on that port isn't Kafka";
+                return new State("the server on that port isn't Kafka");
             } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? MUTE : hangUp;
+                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
             }
+        }
+
+        private static State needsProtocol(String problem, String protocol) {
+            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
         /**
@@ -1693,7 +1761,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
+        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
             ByteBuffer question = request.serializeWithHeader(header);
@@ -1703,8 +1771,10 @@ public class ResilientProducer implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
-                if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
+                int firstByte = size >>> 24;
+                if (firstByte != 0) {
+                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
+                }
                 return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
@@ -1727,206 +1797,150 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */
-    public static final class EventRecords {
-        private record Layout(String type, List<RecordComponent> components) {}
-
-        /** Reflection looks at each class only once, because a run can have millions of events. */
-        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
-
-        private EventRecords() {}
-
-        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
-        public static String type(Record event) {
-            return layout(event).type();
+    /** Gives each exception its exit code and a message for the user. */
+    public static final class Failures {
+        /** The name of the cluster appears in the message if the connection to it has failed. */
+        public static Exit toExit(Throwable e, String cluster) {
+            if (e instanceof CommandLine.IExitCodeGenerator exit) {
+                return new Exit(exit.getExitCode(), e.getMessage());
+            } else if (e instanceof InterruptedException) {
+                return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof AuthenticationException) {
+                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+            } else if (e instanceof AuthorizationException) {
+                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
+            } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
+                return unreachable(cluster, Endpoint.SILENT.problem());
+            } else if (e instanceof ConfigException) {
+                return invalidProperties(e);
+            } else if (e.getCause() != null) {
+                return toExit(e.getCause(), cluster);
+            }
+            return new Exit(FAILED, describe(e) + " (use -v to see the stack trace)");
         }
 
-        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
-        public static Map<String, Object> fields(Record event) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (RecordComponent component : layout(event).components()) {
+        public static Exit unreachable(String cluster, String problem) {
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+        }
+
+        static Exit invalidProperties(Throwable e) {
+            return new Exit(USAGE, "The Kafka client rejected its properties: " + describe(e) + ".");
+        }
+
+        public static String notWritten(String file, IOException e) {
+            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
+        }
+
+        /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
+        public static String reason(Throwable e) {
+            if (e.getCause() != null) {
+                return reason(e.getCause());
+            }
+
+            String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+            return message == null ? words : message;
+        }
+
+        private static String describe(Throwable e) {
+            return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+        }
+    }
+
+    /** Parses durations, client property files and argument files. */
+    public static final class InputParser {
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
+        public static Duration parseDuration(String text) {
+            String normalized = text.strip().toLowerCase(Locale.ROOT).replaceFirst("^[\\d.]+$", "$0s");
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
+                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
+            while (parts.find()) {
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
+            }
+            return Duration.ofMillis(Math.round(totalMs));
+        }
+
+        /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+        public static Properties parseProperties(byte[] bytes) throws IOException {
+            Optional<String> unicode = decodeUnicode(bytes);
+            String text = unicode.orElse(new String(bytes, ISO_8859_1));
+            Properties properties = new Properties();
+            properties.load(new StringReader(text));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+            if (isGarbled || text.contains("\0")) {
+                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+            }
+            return properties;
+        }
+
+        /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+        static String[] expandFiles(String... arguments) {
+            List<String> expanded = new ArrayList<>();
+            for (String argument : arguments) {
+                expand(argument, expanded, new HashSet<>());
+            }
+            return expanded.toArray(String[]::new);
+        }
+
+        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+            if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+                expanded.add(argument.replaceFirst("^@@", "@"));
+            } else if (filesRead.add(argument)) {
                 try {
-                    Object value = component.getAccessor().invoke(event);
-                    if (value != null) {
-                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
-                    }
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("Cannot read " + component, e);
+                    byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                    String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                } catch (IOException e) {
+                    throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
             }
-            return fields;
         }
 
-        private static Layout layout(Record event) {
-            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
-                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
-                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
-            });
+        /** Splits the text of an argument file by picocli's rules for quotes and comments. */
+        public static List<String> splitArguments(String text) throws IOException {
+            StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+            tokens.resetSyntax();
+            tokens.wordChars('!', Character.MAX_VALUE);
+            tokens.whitespaceChars(0, ' ');
+            tokens.quoteChar('"');
+            tokens.quoteChar('\'');
+            tokens.commentChar('#');
+
+            List<String> arguments = new ArrayList<>();
+            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+                arguments.add(tokens.sval);
+            }
+            return arguments;
+        }
+
+        /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+        private static Optional<String> decodeUnicode(byte[] bytes) {
+            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+            return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }
     }
 
-    /**
-     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
-     * min.insync.replicas at their dots.
-     */
-    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
-        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
-        @Retention(RetentionPolicy.RUNTIME)
-        public @interface Group {
-            String value();
-        }
-
-        static final String COMMON_GROUP = "Common options";
-
-        private static final String DEFAULT_GROUP = "Options";
-        private static final int WIDTH = 80;
-        private static final int DESCRIPTION_COLUMN = 26;
-        private static final String USAGE_PREFIX = "Usage: ";
-        private static final String CONTINUATION = " \\";
-
-        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
-        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
-
-        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
-        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
-
-        static void install(CommandLine line) {
-            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
-            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
-        }
-
-        @Override
-        public String render(CommandLine.Help help) {
-            CommandLine.Model.CommandSpec command = help.commandSpec();
-            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
-
-            StringBuilder page = new StringBuilder();
-            if (texts.header().length > 0) {
-                page.append("Examples:\n");
-                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
-                page.append('\n');
-            }
-
-            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
-            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
-            if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(0, texts.footer()));
-            }
-            return page.toString().replace("\n", System.lineSeparator());
-        }
-
-        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
-        private static String fold(String example) {
-            if (example.length() <= WIDTH) {
-                return example.stripTrailing() + "\n";
-            }
-
-            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
-            if (!start.lookingAt()) {
-                return example + "\n";
-            }
-            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
-        }
-
-        /** Adds the required options to picocli's abbreviated synopsis. */
-        private static String usage(CommandLine.Help help) {
-            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
-            }
-
-            String required = help.commandSpec().options().stream()
-                    .filter(option -> option.required())
-                    .map(option -> label(option) + " ")
-                    .collect(joining());
-            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
-            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
-        }
-
-        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
-            Map<String, String> rows = new LinkedHashMap<>();
-            for (var parameter : command.positionalParameters()) {
-                if (!parameter.hidden()) {
-                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
-                }
-            }
-
-            Map<Class<?>, String> titles = new HashMap<>();
-            for (var option : command.options()) {
-                String title = DEFAULT_GROUP;
-                if (option.usageHelp() || option.versionHelp()) {
-                    title = COMMON_GROUP;
-                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
-                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
-                }
-
-                if (!option.hidden()) {
-                    rows.merge(title, row(label(option), option.description()), String::concat);
-                }
-            }
-
-            // The common options come last, wherever the command declares them.
-            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
-            return rows;
-        }
-
-        /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
-        private static Optional<String> groupTitle(AnnotatedElement option) {
-            for (Annotation annotation : option.getAnnotations()) {
-                Class<?> type = annotation.annotationType();
-                if (type.getName().endsWith("HelpLayout$Group")) {
-                    try {
-                        return Optional.of((String) type.getMethod("value").invoke(annotation));
-                    } catch (ReflectiveOperationException e) {
-                        throw new IllegalStateException("Cannot read " + annotation, e);
-                    }
-                }
-            }
-            return Optional.empty();
-        }
-
-        private static String label(CommandLine.Model.OptionSpec option) {
-            String names = String.join(", ", option.names());
-            if (option.arity().max() == 0) {
-                return names;
-            }
-            return option.arity().min() == 0
-                    ? names + "[=" + option.paramLabel() + "]"
-                    : names + " " + option.paramLabel();
-        }
-
-        /** The description starts on the next line if the label is too long. */
-        private static String row(String label, String[] description) {
-            String start = "  " + label;
-            String text = wrap(DESCRIPTION_COLUMN, description);
-            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
-            return fits ? start + text.substring(start.length()) : start + "\n" + text;
-        }
-
-        private static String wrap(int indent, String... paragraphs) {
-            StringBuilder text = new StringBuilder();
-            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                String line = (" ".repeat(indent) + paragraph).stripTrailing();
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
-                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
-                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
-                text.append('\n');
-            }
-            return text.toString();
-        }
-
-        /** The texts in picocli's annotations are format strings. */
-        private static String expand(String text) {
-            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
-        }
-    }
-
-    /**
-     * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
-     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path. With JBang's catalog, they type
-     * {@code jbang cluster@kraft-lab up}, and with the release JAR {@code java -jar kraft-lab.jar cluster up}.
-     */
+    /** Rewrites a suggested command, such as {@code ./jbang cluster up}, for the way that the user started this one. */
     public static final class Invocation {
         /** If the user started the release JAR, this system property holds the path that they typed. */
         public static final String JAR_PROPERTY = "kraft-lab.jar";
@@ -1936,61 +1950,55 @@ public class ResilientProducer implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
-        /** Matches the files of the repository that messages refer to. */
-        private static final Pattern OWN_FILE =
-                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
-                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
-
         private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
 
-        private Invocation() {}
+        private static final Map<String, String> STANDALONE_FILES = Map.of(
+                "create-topic", "CreateTopic.java",
+                "perf", "PerfTest.java",
+                "find-controller", "FindController.java",
+                "kill-node", "KillNode.java",
+                "start-node", "KillNode.java --restore",
+                "watch-isr", "WatchIsr.java",
+                "resilient-producer", "ResilientProducer.java");
 
-        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
-        public static String adapt(String message) {
-            // Messages must quote the user's own arguments unchanged.
-            String javaCommand = System.getProperty("sun.java.command", "");
-            String adapted = javaCommand.contains(LAUNCHER) ? message : adaptCommands(message);
-            return OWN_FILE.matcher(adapted)
-                    .replaceAll(file ->
-                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
+        static String adaptCommands(String message) {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
         }
 
-        /** Adapts the result of {@link #command}, but none of its arguments. */
-        public static String adaptCommand(String command) {
-            int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
-            return end < 0 ? command : adaptCommands(command.substring(0, end)) + command.substring(end);
+        private static String rewrite(String message) {
+            Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
+            return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
         }
 
-        private static String adaptCommands(String message) {
-            String jar = System.getProperty(JAR_PROPERTY);
-            if (jar != null) {
-                return startWith("java -jar " + quote(jar), message);
+        /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */
+        private static String howToStart(String name) {
+            String launcher = System.getenv("KRAFT_LAB_LAUNCHER");
+            if (System.getProperty(JAR_PROPERTY) != null) {
+                return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
+            } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
+                return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
+            } else if (isCatalogRegistered()) {
+                return "jbang " + name + "@kraft-lab";
+            } else if (isInClone()) {
+                return "jbang " + name;
             }
-            if (isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""))) {
-                return forCatalog(message);
-            }
-            return findLauncher()
-                    .filter(launcher -> !isInClone())
-                    .map(launcher -> startWith(quote(launcher.toString()), message))
-                    .orElse(message);
+            String file = STANDALONE_FILES.get(name);
+            return file == null ? "KRAFT_LAB_CLONE/jbang " + name : "jbang " + file;
         }
 
-        private static String locate(String file) {
-            if (isInClone()) {
-                return file;
-            }
-
-            Optional<Path> launcher = findLauncher();
-            if (launcher.isPresent()) {
-                return quote(launcher.get().resolveSibling(file).toString());
-            }
-            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
-        }
-
-        private static Optional<Path> findLauncher() {
-            return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
-                    .map(Path::of)
-                    .filter(Path::isAbsolute);
+        /** JBang looks for catalogs in the working directory, in its parents, and in JBang's own directory. */
+        private static boolean isCatalogRegistered() {
+            String own = System.getenv().getOrDefault("JBANG_DIR", System.getProperty("user.home") + "/.jbang");
+            Stream<Path> nearby = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent);
+            return Stream.concat(nearby, Stream.of(Path.of(own))).anyMatch(directory -> {
+                try {
+                    return Files.readString(directory.resolve("jbang-catalog.json"))
+                            .contains("\"kraft-lab\"");
+                } catch (IOException noCatalog) {
+                    return false;
+                }
+            });
         }
 
         private static boolean isInClone() {
@@ -2000,9 +2008,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-            for (String argument : arguments) {
-                command.add(quote(argument));
-            }
+            arguments.forEach(argument -> command.add(quote(argument)));
             return command.toString();
         }
 
@@ -2018,203 +2024,49 @@ public class ResilientProducer implements Callable<Integer> {
             }
             return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
         }
-
-        /**
-         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
-         *
-         * @param javaCommand the main class of this JVM, followed by its arguments
-         */
-        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
-            boolean isPlainJBang =
-                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
-            return isPlainJBang && javaCommand.startsWith("scripts.");
-        }
-
-        static String forCatalog(String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
-        }
-
-        static String startWith(String start, String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
-        }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
-    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
-        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
-        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+    /** Locates the lab's own cluster, which the commands use unless the user names another. */
+    public static final class LabCluster {
+        public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
+        static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
+        private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
+        static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
+        private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        private static final int FILE_TYPE_MASK = 0170000;
-        private static final int PIPE_FILE_TYPE = 0010000;
-        private static final int SOCKET_FILE_TYPE = 0140000;
-
-        private final String fileDescriptor;
-
-        /** This is null until it is first needed, because finding it out starts a process. */
-        private Boolean isTty;
-
-        StandardStream(PrintStream stream, Charset charset) {
-            super(stream, true, charset);
-            fileDescriptor = stream == System.out ? "1" : "2";
+        /** Returns true if all addresses have the form of the lab's nodes. */
+        public static boolean owns(String addresses) {
+            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
+            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
         }
 
-        /** Returns true if the stream is a terminal that supports cursor movement. */
-        public static boolean isTerminal(PrintWriter stream) {
-            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
-            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
-        }
-
-        /** Returns true if a failed write to stdout may indicate a full disk instead of a closed pipe. */
-        static boolean isStdoutOnDisk() {
-            File stdout = new File("/dev/stdout");
+        static String addresses() {
             try {
-                // The size alone doesn't tell, because a pipe can report the size of the file system that names it.
-                int type = (Integer) Files.getAttribute(stdout.toPath(), "unix:mode") & FILE_TYPE_MASK;
-                return type != PIPE_FILE_TYPE && type != SOCKET_FILE_TYPE && stdout.getTotalSpace() > 0;
-            } catch (IOException | UnsupportedOperationException unknown) {
-                return false;
-            }
-        }
-
-        /** Returns true if this stream is connected to a terminal. */
-        @Override
-        public synchronized boolean getAsBoolean() {
-            if (isTty == null) {
-                isTty = isTty(fileDescriptor);
-            }
-            return isTty;
-        }
-
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
-        /**
-         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
-         * terminals or, in newer Java versions, neither of them.
-         */
-        static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
-                return false;
-            }
-
-            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
-            try {
-                return test.start().onExit().join().exitValue() == 0;
+                Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
+                return client.getProperty("bootstrap.servers", DEFAULT_ADDRESSES);
             } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return DEFAULT_ADDRESSES;
+            }
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        static boolean isRunning() {
+            File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
+            return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
+                    || CHOSEN_HOME.isEmpty()
+                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+        }
+
+        private static boolean hasProcess(File directory) {
+            try {
+                Object pid = JSON.std.mapFrom(new File(directory, "node.json")).get("pid");
+                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
+            } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
         }
     }
-
-    /** Measures the terminal's width, and wraps lines that exceed it. */
-    public static final class TerminalWidth {
-        /** The width of a file, a pipe, or a writer supplied by another script. */
-        public static final int NO_LIMIT = Integer.MAX_VALUE;
-
-        static final Size DEFAULT_SIZE = new Size(24, 80);
-
-        private static final int HANGING_INDENT_COLUMNS = 2;
-
-        /** A table cell would be hard to read if it were wrapped into fewer columns. */
-        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
-
-        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
-        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
-
-        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
-        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
-
-        /**
-         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
-         * it follows a colon at the end of the line.
-         */
-        private static final Pattern WORD =
-                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
-
-        record Size(int rows, int columns) {}
-
-        private TerminalWidth() {}
-
-        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
-        public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
-        }
-
-        /**
-         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
-         * with backslashes, so it can still be copied.
-         *
-         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
-         * row is returned unchanged for the caller to truncate.
-         */
-        public static String wrap(String line, int width) {
-            if (length(line) <= width) {
-                return line;
-            }
-
-            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
-            if (leadingCells.lookingAt()) {
-                int cellStart = leadingCells.end();
-                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
-                        ? line
-                        : wrapFrom(line, cellStart, cellStart, width);
-            }
-
-            int textStart = line.length() - line.stripLeading().length();
-            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
-        }
-
-        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        static String wrapFrom(String line, int start, int indentColumns, int width) {
-            String text = line.substring(start);
-            String continuation = text.startsWith("$ ") ? " \\" : "";
-
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
-                } else {
-                    current.append(' ').append(word);
-                }
-            }
-            return wrapped.append(current).toString();
-        }
-
-        /** Returns the fallback if the terminal doesn't report its size. */
-        static Size readSize(Size fallback) {
-            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                int rows = output.nextInt();
-                int columns = output.nextInt();
-                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
-            } catch (IOException | NoSuchElementException e) {
-                return fallback;
-            }
-        }
-
-        private static int length(String text) {
-            return text.codePointCount(0, text.length());
-        }
-    }
-    // ---- End of what is common. ----
-
-    // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
     /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
@@ -2267,99 +2119,158 @@ public class ResilientProducer implements Callable<Integer> {
             return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
         }
     }
-    // ---- End of Numbers. ----
-
-    // ---- Common to the steps that take properties. Edit in scripts/lib/core/cli. ----
-
-    /** Says what clients do not: that a property is misspelt, and why nothing is acknowledged. */
-    public static final class ClientHints {
-        /** Of librdkafka, which clients in other languages use. */
-        private static final Map<String, String> FOREIGN = Map.of(
-                "sasl.username", "sasl.jaas.config",
-                "sasl.password", "sasl.jaas.config",
-                "ssl.ca.location", "ssl.truststore.location");
-
-        /** Adds NAME=VALUE pairs to client properties, and warns of all that are misspelt: clients ignore them. */
-        public static void add(Properties properties, List<String> pairs, Common common) {
-            for (String pair : pairs) {
-                int equals = pair.indexOf('='); // the first: values may have more of them
-                if (equals < 1) throw new Exit(2, "The property '" + pair + "' must have the form NAME=VALUE.");
-                properties.put(pair.substring(0, equals), pair.substring(equals + 1));
-            }
-            for (String name : properties.stringPropertyNames()) {
-                String unknown = "The Kafka client has no property " + name + ".";
-                meant(name).ifPresent(meant -> common.sayOnce(unknown + " Did you mean " + meant + "?"));
-            }
-        }
-
-        /** Returns the name that was probably meant: no client knows the given one, and it is much like this one. */
-        static Optional<String> meant(String name) {
-            if (ProducerConfig.configNames().contains(name)) return Optional.empty(); // most; others take time to load
-            Set<String> known = new TreeSet<>(ProducerConfig.configNames());
-            known.addAll(ConsumerConfig.configNames());
-            known.addAll(AdminClientConfig.configNames());
-            if (known.contains(name)) return Optional.empty();
-            String similar = Collections.max(known, Comparator.comparing(other -> likeness(name, other)));
-            boolean isAlike = likeness(name, similar) > 0.65; // less is a plug-in's: schema.registry.url
-            return Optional.ofNullable(FOREIGN.getOrDefault(name, isAlike ? similar : null));
-        }
-
-        /** Returns which part of a name's pairs of letters is in the other; of several, the shortest wins. */
-        private static double likeness(String name, String other) {
-            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
-            IntStream pairs = IntStream.range(1, written.length());
-            long shared = pairs.filter(i -> other.contains(written.substring(i - 1, i + 1)))
-                    .count();
-            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
-        }
-
-        /** Says why acknowledgements are missing, as soon as that is found out. */
-        static void explainSilence(Common common) {
-            new Thread(() -> common.say("Records aren't being acknowledged. %s", silent(common))).start();
-        }
-
-        /** Returns which brokers do not answer: a client only says that it got no acknowledgement in time. */
-        static String silent(Common common) {
-            List<Node> nodes = Common.nodes(common.bootstrapServer);
-            try (Admin admin = common.admin("default.api.timeout.ms", 3000, "request.timeout.ms", 3000)) {
-                nodes.addAll(admin.describeCluster().nodes().get()); // at the addresses that they advertise
-            } catch (Exception e) {
-                // what is known of the bootstrap addresses has to do
-            }
-            String protocol = common.protocol().endsWith("SSL") ? common.protocol() : Endpoint.ANY;
-            Map<String, String> found = Endpoint.obstacles(nodes, 1000, protocol);
-            found.remove("");
-            String silent = String.join(",", found.values());
-            return silent.isEmpty()
-                    ? "Run './jbang watch-isr' to see which partitions are affected."
-                    : "There is no response from " + silent + ".";
-        }
-    }
-    // ---- End of ClientHints. ----
-
-    // ---- Common to the steps that measure. Edit in scripts/lib/core/cli. ----
 
     /**
-     * Prints in a thread of its own: a pipe that nobody reads holds up whoever writes to it, and a script that measures
-     * would take that for an outage. Lines that wait beyond the first 10,000 are dropped, events are not.
+     * Lists the options of each mixin under the mixin's name. An {@code @ArgGroup} would also print a heading, but it
+     * silently forgets the group's earlier options if the user repeats one.
+     */
+    public static final class OptionGroups {
+        public static void install(CommandLine line) {
+            line.getHelpSectionMap().remove("optionListHeading");
+            line.getHelpSectionMap().put("optionList", help -> render(help, "Options", help.commandSpec()));
+        }
+
+        private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
+            var options = new ArrayList<>(group.options());
+            StringBuilder subgroups = new StringBuilder();
+            group.mixins().forEach((name, mixin) -> {
+                if (isHeading(name)) {
+                    options.removeAll(mixin.options());
+                    subgroups.append(render(help, name, mixin));
+                }
+            });
+
+            String rows = help.optionListExcludingGroups(options);
+            return (rows.isEmpty() ? "" : help.createHeading("%n%s:%n", heading) + rows) + subgroups;
+        }
+
+        /** A mixin without a name of its own has the name of its field. */
+        static boolean isHeading(String mixinName) {
+            return Character.isUpperCase(mixinName.charAt(0));
+        }
+    }
+
+    /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
+    @Command(
+            mixinStandardHelpOptions = true,
+            version = "kraft-lab " + Output.VERSION,
+            sortOptions = false,
+            abbreviateSynopsis = true,
+            headerHeading = "Examples:%n",
+            synopsisHeading = "%nUsage: ",
+            parameterListHeading = "%nArguments:%n",
+            optionListHeading = "%nOptions:%n")
+    public static class Output {
+        public static final String VERSION = "0.2.0";
+
+        static final int PIPE = 0010000;
+        static final int SOCKET = 0140000;
+        private static final int FILE_TYPE_MASK = 0170000;
+        private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
+        public boolean json;
+
+        @Option(names = "--events", paramLabel = "FILE", description = "Append the events to this JSON Lines file.")
+        public File events;
+
+        @Option(
+                names = {"-v", "--verbose"},
+                description = "Show stack traces and the Kafka client's log messages.")
+        public boolean verbose;
+
+        @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
+        public CommandLine.Model.CommandSpec spec;
+
+        public PrintWriter out;
+        public PrintWriter err;
+
+        /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
+        public Executor writer = Runnable::run;
+
+        /** Prints a line of the result, unless the user asked for JSON. */
+        public void print(String line) {
+            if (!json) {
+                out.println(printable(line));
+            }
+        }
+
+        /** Prints progress, a warning or an error. */
+        public void say(String format, Object... values) {
+            String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
+            err.println(Invocation.adaptCommands(printable(message)));
+        }
+
+        /** Writes an event, whose fields come from a record or a map. Null values are left out. */
+        public synchronized void emit(String type, Object fields) {
+            if (json || events != null) {
+                String time = timestamp(Instant.now());
+                writer.execute(() -> write(time, type, fields));
+            }
+        }
+
+        private void write(String time, String type, Object fields) {
+            try {
+                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                String rest = jackson.asString(fields).substring("{".length());
+                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
+            }
+        }
+
+        public void publish(String event) throws IOException {
+            if (json) {
+                out.println(event);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+            }
+        }
+
+        public static String timestamp(Instant time) {
+            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+        }
+
+        /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
+        public static String printable(Object value) {
+            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
+            return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
+        }
+
+        /** Returns the Unix file type of stdout, such as {@link #PIPE}, if the system reports it. */
+        static OptionalInt stdoutType() {
+            try {
+                return OptionalInt.of((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE_MASK);
+            } catch (IOException | UnsupportedOperationException e) {
+                return OptionalInt.empty();
+            }
+        }
+    }
+
+    /**
+     * Prints on its own thread. An unread pipe blocks its writer, and a script that measures would mistake that for an
+     * outage. If too many lines are waiting, further lines are dropped, unless they are events.
      */
     public static final class Printer extends Writer {
-        private static final int MOST = 10_000;
-        private static final long PATIENCE_MS = 2_000;
+        private static final int MAX_WAITING_LINES = 10_000;
+        private static final long FLUSH_TIMEOUT_NANOS = 2_000_000_000;
 
-        /** What a script prints to. */
         public final PrintWriter writer = new QueueingWriter();
 
         private final Queue<String> lines = new ArrayDeque<>();
-        private final StringBuilder begun = new StringBuilder();
-        private final PrintWriter stream, complaints;
+        private final StringBuilder partialLine = new StringBuilder();
+        private final PrintWriter stream;
+        private final PrintWriter warnings;
         private long dropped;
         private volatile boolean isClosed;
 
-        /** @param complaints is told how many lines nobody has read; null for the stream of complaints itself */
-        public Printer(PrintWriter stream, PrintWriter complaints) {
+        /** @param warnings receives the number of dropped lines, or is null if this printer prints the warnings */
+        public Printer(PrintWriter stream, PrintWriter warnings) {
             this.stream = stream;
-            this.complaints = complaints;
+            this.warnings = warnings;
             Thread thread = new Thread(this::print, "printer");
             thread.setDaemon(true);
             thread.start();
@@ -2390,12 +2301,14 @@ public class ResilientProducer implements Callable<Integer> {
                     printed();
                 }
             } catch (InterruptedException e) {
-                // nobody interrupts it
+                // The thread is private, so it is never interrupted.
             }
         }
 
         private synchronized String next() throws InterruptedException {
-            while (lines.isEmpty()) wait();
+            while (lines.isEmpty()) {
+                wait();
+            }
             return lines.element();
         }
 
@@ -2406,29 +2319,35 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public synchronized void write(char[] text, int from, int length) {
-            begun.append(text, from, length);
-            if (begun.charAt(begun.length() - 1) != '\n') return;
-            if (lines.size() < MOST || begun.charAt(0) == '{') lines.add(begun.toString());
-            else dropped++;
-            begun.setLength(0);
+            partialLine.append(text, from, length);
+            if (partialLine.charAt(partialLine.length() - 1) != '\n') {
+                return;
+            }
+
+            if (lines.size() < MAX_WAITING_LINES || partialLine.charAt(0) == '{') {
+                lines.add(partialLine.toString());
+            } else {
+                dropped++;
+            }
+            partialLine.setLength(0);
             notifyAll();
         }
 
-        /** Waits until all is printed, but not for long. */
         @Override
         public synchronized void flush() {
-            long end = System.nanoTime() + PATIENCE_MS * 1_000_000;
+            long deadlineNanos = System.nanoTime() + FLUSH_TIMEOUT_NANOS;
             try {
-                for (long left = PATIENCE_MS;
-                        !lines.isEmpty() && left > 0;
-                        left = (end - System.nanoTime()) / 1_000_000) wait(left);
+                while (!lines.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+                    TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+
             long unread = dropped + lines.size();
-            if (unread > 0 && complaints != null) {
+            if (unread > 0 && warnings != null) {
                 String count = unread == 1 ? "1 line was" : unread + " lines were";
-                complaints.println(count + " dropped because the output wasn't read fast enough.");
+                warnings.println(count + " dropped because the output wasn't read fast enough.");
             }
         }
 
@@ -2437,5 +2356,182 @@ public class ResilientProducer implements Callable<Integer> {
             flush();
         }
     }
-    // ---- End of Printer. ----
+
+    /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
+    public static final class Runner {
+        public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+        private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+
+        public final CommandLine commandLine;
+        private final Output output;
+        private final ConnectionOptions connection;
+        private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+
+        public Runner(Object command, Output output, ConnectionOptions connection) {
+            this.output = output;
+            this.connection = connection;
+            commandLine = new CommandLine(command)
+                    .registerConverter(Duration.class, InputParser::parseDuration)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                    .setExecutionStrategy(this::execute)
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
+            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+        }
+
+        /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
+        public int run(PrintWriter out, PrintWriter err, String... args) {
+            output.out = out;
+            output.err = err;
+            Thread worker = Thread.currentThread();
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            Thread onCtrlC = new Thread(() -> {
+                worker.interrupt();
+                long timeoutMs = cleanupTimeout.get().toMillis();
+                finished.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS)
+                        .join();
+            });
+
+            Runtime.getRuntime().addShutdownHook(onCtrlC);
+            try {
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                if (isLost(out) && code == OK) {
+                    throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
+                }
+                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
+                return code == OK || onCtrlC.getState() == Thread.State.NEW ? code : INTERRUPTED;
+            } catch (Exit e) {
+                return explain(e);
+            } catch (OutOfMemoryError e) {
+                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
+                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
+            } finally {
+                err.flush();
+                if (onCtrlC.getState() == Thread.State.NEW) {
+                    Runtime.getRuntime().removeShutdownHook(onCtrlC);
+                }
+                finished.complete(null);
+            }
+        }
+
+        private int execute(CommandLine.ParseResult parsed) {
+            String logLevel = output.verbose ? "info" : "off";
+            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
+            return new CommandLine.RunLast().execute(parsed);
+        }
+
+        /** A failed write to a pipe or a socket only means that its reader has finished. */
+        private static boolean isLost(PrintWriter out) {
+            out.flush();
+            return out.checkError()
+                    && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
+        }
+
+        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
+        private int explainUsage(String message) {
+            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
+            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        }
+
+        private int explain(Exception problem) {
+            if (output.verbose) {
+                Utils.stackTrace(problem).lines().map(Output::printable).forEach(output.err::println);
+            }
+
+            Exit exit = Failures.toExit(problem, connection.clusterName());
+            output.say("%s", exit.getMessage());
+            if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
+                suggestLabAddresses(connection.bootstrapServer);
+            }
+
+            // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
+            String archive = System.getProperty("kl_archive");
+            if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
+                new File(archive + ".few").mkdir();
+            }
+            return exit.code;
+        }
+
+        /** Prints the user's command again, with addresses that work on this machine, and without its secrets. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String host = dockerAddresses.substring(0, dockerAddresses.indexOf(':'));
+            if (!new InetSocketAddress(host, 0).isUnresolved() || !LabCluster.isRunning()) {
+                return;
+            }
+
+            List<String> typed = commandLine.getParseResult().originalArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, LabCluster.addresses()));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", LabCluster.addresses()));
+            }
+            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
+
+            output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
+            output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+        }
+    }
+
+    /**
+     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
+     * of a writer that another script supplies is unknown.
+     *
+     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
+     */
+    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
+        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
+        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+
+        private final String fileDescriptor;
+
+        /** This is null until it is first needed, because finding it out starts a process. */
+        private Boolean isTty;
+
+        StandardStream(PrintStream stream, Charset charset) {
+            super(stream, true, charset);
+            fileDescriptor = stream == System.out ? "1" : "2";
+        }
+
+        /** Returns true if the stream is a terminal that supports cursor movement. */
+        public static boolean isTerminal(PrintWriter stream) {
+            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
+            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
+            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
+            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+
+        /** Returns true if this stream is connected to a terminal. */
+        @Override
+        public synchronized boolean getAsBoolean() {
+            if (isTty == null) {
+                isTty = isTty(fileDescriptor);
+            }
+            return isTty;
+        }
+
+        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
+        static boolean hasUnixTools() {
+            return File.separatorChar == '/';
+        }
+
+        /**
+         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
+         * terminals or, in newer Java versions, neither of them.
+         */
+        static boolean isTty(String fileDescriptor) {
+            if (!hasUnixTools()) {
+                return false;
+            }
+
+            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
+            try {
+                return test.start().onExit().join().exitValue() == 0;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
 }

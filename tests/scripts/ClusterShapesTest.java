@@ -24,7 +24,7 @@ class ClusterShapesTest {
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
     private Path ledger;
-    private ResilientProducer producer;
+    private ResilientProducer.Sender producer;
     private Future<ResilientProducer.Summary> producing;
 
     @BeforeAll
@@ -50,9 +50,8 @@ class ClusterShapesTest {
     @BeforeEach
     void produce() throws Exception {
         ledger = TestCluster.HOME.resolve("shaped-" + System.nanoTime() + ".jsonl");
-        producer = new ResilientProducer();
         String[] args = {"--topic", TOPIC, "--rate", "100", "--ledger", ledger.toString()};
-        producer.common.configure(producer, TestCluster.quiet(), event -> {}, List.of(args));
+        producer = TestSenders.quiet(args);
         producing = background.submit(producer::produce);
         awaitWrites();
     }

@@ -2,7 +2,6 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.*;
 
-import java.io.PrintWriter;
 import java.nio.file.*;
 import java.util.*;
 import org.apache.kafka.clients.producer.*;
@@ -24,26 +23,14 @@ abstract class DeliveryFixture {
         TestCluster.createTopic(TOPIC, "--if-not-exists");
     }
 
-    ResilientProducer producer(String... options) {
-        return configured(
-                TestCluster.quiet(),
-                TestCluster.with(
-                        new String[] {
-                            "--topic",
-                            TOPIC,
-                            "--ledger",
-                            ledger.toString(),
-                            "--run-id",
-                            "run" + runs,
-                            "--producer-id",
-                            "p"
-                        },
-                        options));
+    ResilientProducer.Sender producer(String... options) {
+        return TestSenders.quiet(withLedger(options));
     }
 
-    static ResilientProducer configured(PrintWriter err, String... args) {
-        ResilientProducer producer = new ResilientProducer();
-        return producer.common.configure(producer, err, event -> {}, List.of(args));
+    String[] withLedger(String... options) {
+        String[] own = {"--topic", TOPIC, "--ledger", ledger.toString(), "--run-id", "run" + runs, "--producer-id", "p"
+        };
+        return TestCluster.with(own, options);
     }
 
     /** Returns the verdict event after checking the exit code. */

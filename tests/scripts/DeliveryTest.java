@@ -8,7 +8,6 @@ import java.nio.file.*;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.producer.*;
@@ -18,6 +17,7 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.PrinterTest;
 import support.Golden;
+import support.Terminal;
 import support.TestCluster;
 
 /** Runs resilient-producer and check-delivery through real faults, and kills them: a correct run passes. */
@@ -27,7 +27,7 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
-        ResilientProducer producer = producer("--rate", "250");
+        ResilientProducer.Sender producer = producer("--rate", "250");
         int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
@@ -54,7 +54,7 @@ class DeliveryTest extends DeliveryFixture {
     }
 
     /** The producer has no record limit, so that it is still running however late the fault comes. */
-    private static void stopAfterRecovery(ResilientProducer producer) throws Exception {
+    private static void stopAfterRecovery(ResilientProducer.Sender producer) throws Exception {
         long faultNanos = System.nanoTime();
         for (int p = 0; p < producer.partitions(); p++) {
             assertTrue(producer.awaitAckAfter(p, faultNanos, TestCluster.PATIENCE), "partition " + p);
@@ -66,59 +66,67 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(2)
     void theNaiveProducersDuplicatesAreReportedAndDoNotFail() throws Exception {
-        ResilientProducer producer = producer("--mode", "naive", "--send-timeout", "1s", "--rate", "20");
+        NaiveRun naive = new NaiveRun();
+        ResilientProducer.Sender producer = naive.producer;
         int count;
-        List<Map<String, Object>> errors = new CopyOnWriteArrayList<>();
-        producer.common.listener = event -> {
-            if ("send-error".equals(event.get("type"))) errors.add(event);
-        };
-        AtomicLong lastSequence = new AtomicLong(Long.MAX_VALUE);
-        stopOnAcknowledgement(producer, lastSequence);
+        long duplicates;
         int id = TestCluster.follower();
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 5);
             assertEquals(0, TestCluster.killNode("" + id, "--mode", "pause").code());
-            TestCluster.await(
-                    "a number sent twice",
-                    () -> producing.isDone() || errors.stream().anyMatch(e -> (int) e.get("attempt") >= 2));
+            TestCluster.await("a number sent twice", () -> producing.isDone() || naive.hasFailedTwice);
             assertEquals(0, TestCluster.startNode("" + id).code());
 
-            lastSequence.set(producer.acknowledged() + 20);
+            naive.lastSequence = producer.acknowledged() + 20;
             TestCluster.await("more writes", producing::isDone);
 
             ResilientProducer.Summary sent = producing.get();
             count = (int) sent.messages();
+            duplicates = sent.duplicates();
             assertTrue(sent.sent() > count, sent.toString());
         } finally {
             pool.shutdownNow();
         }
         Map<String, Object> verdict = check(0);
         assertEquals("pass", verdict.get("verdict"));
-        assertTrue((int) verdict.get("duplicates") > 0, verdict.toString());
+        assertTrue(duplicates > 0 && (int) verdict.get("duplicates") >= duplicates, duplicates + ": " + verdict);
         assertEquals(count, verdict.get("acknowledged"));
     }
 
     /**
      * Stops a naive producer at the first acknowledgement of a record, once it has reached the given sequence number.
-     * The producer prints that acknowledgement before it starts the next record, so no record is left unacknowledged.
+     * The producer reports that acknowledgement before it starts the next record, so no record is left unacknowledged.
      */
-    private static void stopOnAcknowledgement(ResilientProducer producer, AtomicLong lastSequence) {
-        Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
-        producer.common.out = new PrintWriter(TestCluster.quiet()) {
-            @Override
-            public void println(String line) {
-                if (!line.startsWith("Sent: ")) {
-                    return;
-                }
+    private final class NaiveRun implements ResilientProducer.Listener {
+        final ResilientProducer.Sender producer = TestSenders.observed(
+                settings -> this, withLedger("--mode", "naive", "--send-timeout", "1s", "--rate", "20"));
+        final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+        volatile long lastSequence = Long.MAX_VALUE;
+        volatile boolean hasFailedTwice;
 
-                long sequence = Long.parseLong(line.substring("Sent: ".length()));
-                if (acknowledged.add(sequence) && sequence >= lastSequence.get()) {
-                    producer.stop();
-                }
+        @Override
+        public void onResult(ResilientProducer.Result result) {
+            if (result.error() != null && result.attempt() >= 2) {
+                hasFailedTwice = true;
+            } else if (result.error() == null && acknowledged.add(result.seq()) && result.seq() >= lastSequence) {
+                producer.stop();
             }
-        };
+        }
+    }
+
+    @Test
+    void onlyATerminalShowsThePartitions() throws Exception {
+        String[] args = {"--topic", TOPIC, "--count", "1"};
+        assertEquals(
+                "Sent: 1\n",
+                TestCluster.run(ResilientProducer::run, args).exits(0).out());
+
+        try (Terminal terminal = Terminal.of(200, "NO_COLOR=", "", ResilientProducer.class, args)) {
+            terminal.await("the exit code", TestCluster.PATIENCE, text -> text.contains("EXIT "));
+            assertTrue(terminal.history().contains("Sent: 1 (partition 0)"), terminal.history());
+        }
     }
 
     @Test
@@ -160,7 +168,7 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(12)
     void fourProducersAt20000ASecondThroughAKillHaveOneLedgerAndNoFalseAlarm() throws Exception {
-        ResilientProducer producer = producer("--producers", "4", "--rate", "20000");
+        ResilientProducer.Sender producer = producer("--producers", "4", "--rate", "20000");
         int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
@@ -229,17 +237,23 @@ class DeliveryTest extends DeliveryFixture {
 
     @Test
     @Order(14)
-    void aStuckPartitionIsSaidOnceAndOnceThatItIsOver() throws Exception {
-        StringWriter err = new StringWriter();
-        ResilientProducer producer =
-                configured(new PrintWriter(err), "--topic", TOPIC, "--rate", "200", "--send-timeout", "1s");
+    void reportsAStallOnceAndItsEndOnce() throws Exception {
+        List<ResilientProducer.Phase> phases = new CopyOnWriteArrayList<>();
+        var listener = new ResilientProducer.Listener() {
+            @Override
+            public void onStall(ResilientProducer.Stall stall) {
+                phases.add(stall.phase());
+            }
+        };
+        ResilientProducer.Sender producer =
+                TestSenders.observed(settings -> listener, "--topic", TOPIC, "--rate", "200", "--send-timeout", "1s");
         int id = TestCluster.follower();
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 100);
             assertEquals(0, TestCluster.killNode("" + id, "--mode", "pause").code());
-            TestCluster.await("a stuck partition", () -> err.toString().contains("hasn't acknowledged a record for"));
+            TestCluster.await("a stuck partition", () -> phases.size() % 2 == 1);
             assertEquals(0, TestCluster.startNode("" + id).code());
             TestCluster.await("writes flow", () -> {
                 for (int p = 0; p < 8; p++)
@@ -251,27 +265,9 @@ class DeliveryTest extends DeliveryFixture {
         } finally {
             pool.shutdownNow();
         }
-        Map<Integer, List<String>> said = new TreeMap<>();
-        err.toString()
-                .lines()
-                .filter(l -> l.startsWith("Partition "))
-                .forEach(l -> said.computeIfAbsent(
-                                Integer.parseInt(l.replaceAll("Partition (\\d+).*", "$1")), p -> new ArrayList<>())
-                        .add(l));
-        assertFalse(said.isEmpty());
-        said.forEach((p, lines) -> {
-            // Leadership may move back, so that the partition stalls again.
-            assertTrue(lines.size() == 2 || lines.size() == 4, lines.toString());
-            for (int i = 0; i < lines.size(); i++)
-                assertTrue(
-                        lines.get(i)
-                                        .contains(
-                                                i % 2 == 0
-                                                        ? "hasn't acknowledged a record for"
-                                                        : "is acknowledging records again after")
-                                || (i == 1 && lines.size() == 4 && lines.get(i).contains("its first record")),
-                        lines.toString());
-        });
+
+        // Leadership may move back, which causes a second stall.
+        assertTrue(phases.toString().matches("\\[ONGOING, ENDED(, ONGOING, ENDED)?]"), phases.toString());
     }
 
     // ---- SIGKILL of producer and check ----
@@ -423,8 +419,7 @@ class DeliveryTest extends DeliveryFixture {
     @Order(17)
     void aTopicWithoutALedgerIsCheckedAsFarAsThatGoes() throws Exception {
         TestCluster.createTopic("alone");
-        ResilientProducer.Summary sent = configured(
-                        TestCluster.quiet(),
+        ResilientProducer.Summary sent = TestSenders.quiet(
                         "--topic",
                         "alone",
                         "--rate",

@@ -147,7 +147,7 @@ class FullDiskTest {
             writer.open(ledger, "x");
             for (int seq = 1; seq < 3000; seq++)
                 writer.add("{\"seq\":" + seq + ",\"partition\":0,\"offset\":" + seq + ",\"at\":1,\"latencyUs\":1}");
-            assertThrows(IOException.class, writer::write);
+            assertFull("--ledger " + ledger, writer::write);
         }
         assertTrue(LedgerReader.read(ledger.toFile()).get(0).truncated.contains("is unfinished"));
 

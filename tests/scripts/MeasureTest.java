@@ -28,27 +28,27 @@ class MeasureTest {
     @Test
     void onlyWhatWasCertainlyNotWrittenHasFailed() {
         assertEquals(
-                ResilientProducer.Outcome.acknowledged,
+                ResilientProducer.Outcome.ACKNOWLEDGED,
                 ResilientProducer.Outcome.of(0, null, ResilientProducer.Moment.AFTER_RETRY));
-        outcome(ResilientProducer.Outcome.indeterminate, null, ResilientProducer.Moment.FIRST_TRY); // acks=0
+        outcome(ResilientProducer.Outcome.INDETERMINATE, null, ResilientProducer.Moment.FIRST_TRY); // acks=0
         for (Exception e : List.of(
                 new TimeoutException(),
                 new RecordTooLargeException(),
                 new SerializationException(),
                 new InvalidTopicException("?"))) {
-            outcome(ResilientProducer.Outcome.failed, e, ResilientProducer.Moment.INSIDE_SEND);
-            outcome(ResilientProducer.Outcome.indeterminate, e, ResilientProducer.Moment.FIRST_TRY);
+            outcome(ResilientProducer.Outcome.FAILED, e, ResilientProducer.Moment.INSIDE_SEND);
+            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.FIRST_TRY);
         }
         outcome(
-                ResilientProducer.Outcome.failed,
+                ResilientProducer.Outcome.FAILED,
                 new TopicAuthorizationException("t"),
                 ResilientProducer.Moment.INSIDE_SEND);
         outcome(
-                ResilientProducer.Outcome.failed,
+                ResilientProducer.Outcome.FAILED,
                 new TopicAuthorizationException("t"),
                 ResilientProducer.Moment.FIRST_TRY);
         outcome(
-                ResilientProducer.Outcome.indeterminate,
+                ResilientProducer.Outcome.INDETERMINATE,
                 new TopicAuthorizationException("t"),
                 ResilientProducer.Moment.AFTER_RETRY);
         for (Exception e : List.of(
@@ -56,8 +56,8 @@ class MeasureTest {
                 new NotEnoughReplicasAfterAppendException(""),
                 new DisconnectException(),
                 new InvalidProducerEpochException(""))) {
-            outcome(ResilientProducer.Outcome.indeterminate, e, ResilientProducer.Moment.AFTER_RETRY);
-            outcome(ResilientProducer.Outcome.indeterminate, e, ResilientProducer.Moment.INSIDE_SEND);
+            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.AFTER_RETRY);
+            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.INSIDE_SEND);
         }
     }
 
@@ -71,7 +71,7 @@ class MeasureTest {
         var gaps = new ResilientProducer.Gaps();
         gaps.sent(0, 0);
         assertEquals(List.of(), gaps.acknowledged(0, 10), "nothing is known before the first acknowledgement");
-        assertEquals(Map.of(), gaps.longest);
+        assertEquals(Map.of(), gaps.longest());
         gaps.sent(1, 20);
         assertEquals(List.of(span(-1, 10, 50), span(1, 20, 50)), gaps.acknowledged(1, 50));
         gaps.sent(0, 1000);
@@ -79,7 +79,7 @@ class MeasureTest {
                 List.of(span(-1, 50, 1005), span(0, 1000, 1005)),
                 gaps.acknowledged(0, 1005),
                 "partition 0 had nothing to acknowledge until 1000");
-        assertEquals(Map.of(0, span(0, 1000, 1005), 1, span(1, 20, 50), -1, span(-1, 50, 1005)), gaps.longest);
+        assertEquals(Map.of(0, span(0, 1000, 1005), 1, span(1, 20, 50), -1, span(-1, 50, 1005)), gaps.longest());
         assertEquals(List.of(), gaps.end(9999), "no message waits");
     }
 

@@ -3,7 +3,6 @@ package scripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
-import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.*;
 import java.nio.file.Files;
@@ -161,20 +160,20 @@ class OursOutputTest {
                 p -> Files.createSymbolicLink(p, OursTest.file(temp.resolve("linked"), "")))) {
             plant.in(begun);
             Map<String, String> before = OursTest.snapshot(temp);
-            assertThrows(IOException.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
+            assertThrows(ResilientProducer.Exit.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
             assertEquals(before, OursTest.snapshot(temp));
             Files.delete(begun);
         }
         for (String theirs : List.of("theirs", "{\"level\":\"info\"}\n")) {
             OursTest.file(ledger, theirs);
-            assertThrows(IOException.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
+            assertThrows(ResilientProducer.Exit.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
             assertEquals(theirs, Files.readString(ledger));
         }
         assertFalse(Files.exists(begun), "nothing was begun");
         String unended = "{\"ledger\":2}\n";
         Files.writeString(ledger, unended);
         try (var writer = new ResilientProducer.LedgerWriter()) {
-            assertEquals(unended, Files.readString(writer.open(ledger, "x")));
+            assertEquals(unended, Files.readString(writer.open(ledger, "x").orElseThrow()));
         }
         assertTrue(Files.exists(ledger) && !Files.exists(begun));
     }

@@ -243,7 +243,8 @@ public final class ProcessingGroup {
             properties.putIfAbsent("max.poll.records", (int)
                     Math.max(1, Math.min(500, 1000 / options.work.toMillis())));
         }
-        ClientHints.add(properties, options.commandProperties, common);
+        properties.putAll(ClientHints.parse(options.commandProperties));
+        ClientHints.checkSpelling(properties, common::sayOnce);
         return plain(properties);
     }
 

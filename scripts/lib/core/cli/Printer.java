@@ -2,29 +2,30 @@ package scripts.lib.core.cli;
 
 import java.io.*;
 import java.util.*;
+import java.util.concurrent.TimeUnit;
 import java.util.function.*;
 
 /**
- * Prints in a thread of its own: a pipe that nobody reads holds up whoever writes to it, and a script that measures
- * would take that for an outage. Lines that wait beyond the first 10,000 are dropped, events are not.
+ * Prints on its own thread. An unread pipe blocks its writer, and a script that measures would mistake that for an
+ * outage. If too many lines are waiting, further lines are dropped, unless they are events.
  */
 public final class Printer extends Writer {
-    private static final int MOST = 10_000;
-    private static final long PATIENCE_MS = 2_000;
+    private static final int MAX_WAITING_LINES = 10_000;
+    private static final long FLUSH_TIMEOUT_NANOS = 2_000_000_000;
 
-    /** What a script prints to. */
     public final PrintWriter writer = new QueueingWriter();
 
     private final Queue<String> lines = new ArrayDeque<>();
-    private final StringBuilder begun = new StringBuilder();
-    private final PrintWriter stream, complaints;
+    private final StringBuilder partialLine = new StringBuilder();
+    private final PrintWriter stream;
+    private final PrintWriter warnings;
     private long dropped;
     private volatile boolean isClosed;
 
-    /** @param complaints is told how many lines nobody has read; null for the stream of complaints itself */
-    public Printer(PrintWriter stream, PrintWriter complaints) {
+    /** @param warnings receives the number of dropped lines, or is null if this printer prints the warnings */
+    public Printer(PrintWriter stream, PrintWriter warnings) {
         this.stream = stream;
-        this.complaints = complaints;
+        this.warnings = warnings;
         Thread thread = new Thread(this::print, "printer");
         thread.setDaemon(true);
         thread.start();
@@ -55,12 +56,14 @@ public final class Printer extends Writer {
                 printed();
             }
         } catch (InterruptedException e) {
-            // nobody interrupts it
+            // The thread is private, so it is never interrupted.
         }
     }
 
     private synchronized String next() throws InterruptedException {
-        while (lines.isEmpty()) wait();
+        while (lines.isEmpty()) {
+            wait();
+        }
         return lines.element();
     }
 
@@ -71,28 +74,35 @@ public final class Printer extends Writer {
 
     @Override
     public synchronized void write(char[] text, int from, int length) {
-        begun.append(text, from, length);
-        if (begun.charAt(begun.length() - 1) != '\n') return;
-        if (lines.size() < MOST || begun.charAt(0) == '{') lines.add(begun.toString());
-        else dropped++;
-        begun.setLength(0);
+        partialLine.append(text, from, length);
+        if (partialLine.charAt(partialLine.length() - 1) != '\n') {
+            return;
+        }
+
+        if (lines.size() < MAX_WAITING_LINES || partialLine.charAt(0) == '{') {
+            lines.add(partialLine.toString());
+        } else {
+            dropped++;
+        }
+        partialLine.setLength(0);
         notifyAll();
     }
 
-    /** Waits until all is printed, but not for long. */
     @Override
     public synchronized void flush() {
-        long end = System.nanoTime() + PATIENCE_MS * 1_000_000;
+        long deadlineNanos = System.nanoTime() + FLUSH_TIMEOUT_NANOS;
         try {
-            for (long left = PATIENCE_MS; !lines.isEmpty() && left > 0; left = (end - System.nanoTime()) / 1_000_000)
-                wait(left);
+            while (!lines.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+
         long unread = dropped + lines.size();
-        if (unread > 0 && complaints != null) {
+        if (unread > 0 && warnings != null) {
             String count = unread == 1 ? "1 line was" : unread + " lines were";
-            complaints.println(count + " dropped because the output wasn't read fast enough.");
+            warnings.println(count + " dropped because the output wasn't read fast enough.");
         }
     }
 

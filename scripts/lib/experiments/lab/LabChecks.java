@@ -158,6 +158,7 @@ public final class LabChecks {
                 records.failed(),
                 indeterminate,
                 sent.errors(),
+                sent.duplicates(),
                 sent.gaps());
     }
 

@@ -3,8 +3,10 @@ package scripts.lib.experiments.workload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -16,6 +18,8 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.ResilientProducer;
+import scripts.ResilientProducer.Identity;
+import scripts.ResilientProducer.Pace;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
@@ -47,8 +51,8 @@ public final class BuiltInProducer implements ProducingClient {
 
     private final ExperimentCluster cluster;
     private final Load load;
-    private final ResilientProducer producer = new ResilientProducer();
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private volatile ResilientProducer.Sender producer;
     private Future<ResilientProducer.Summary> produceTask;
 
     /** Is null if the producer connects to the brokers directly. */
@@ -61,27 +65,31 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        producer.common.embed(producer, cluster.err(), cluster.common.listener);
-        producer.topic = load.topic;
-        producer.rate = load.rate;
-        producer.ledgerFile = load.ledger.toFile();
-        producer.acks = load.acks;
-        producer.sendTimeout = SEND_TIMEOUT;
-        producer.commandProperties = new ArrayList<>(List.of("enable.idempotence=" + load.isIdempotent));
-        if (runId != null) {
-            producer.runId = runId;
-        }
-
+        Cli.Common connection = cluster.connection("resilient-producer", cluster.err(), cluster.common.listener);
+        Map<String, String> overrides = new HashMap<>(Map.of("enable.idempotence", String.valueOf(load.isIdempotent)));
         if (load.isWitnessed) {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
-            producer.commandProperties.add("security.protocol=" + ClusterWitness.clientProtocol(cluster));
+            overrides.put("security.protocol", ClusterWitness.clientProtocol(cluster));
+            connection.connectTo(witness.bootstrap(), cluster.common.options.commandConfig);
         }
-        String bootstrap = load.isWitnessed ? witness.bootstrap() : cluster.common.options.bootstrapServer;
-        producer.common.connectTo(bootstrap, cluster.common.options.commandConfig);
+
+        ResilientProducer.Settings settings = settings(overrides);
+        var events = new ResilientProducer.Events(settings, connection::emit);
+        connection.writer = events::writeLater;
+        producer = new ResilientProducer.Sender(connection.clients(ResilientProducer.Clients::new), settings, events);
 
         long startNanos = System.nanoTime();
         produceTask = background.submit(this::produce);
         awaitWritesAfter(startNanos);
+    }
+
+    private ResilientProducer.Settings settings(Map<String, String> overrides) {
+        return new ResilientProducer.Settings(
+                load.topic,
+                new Pace(load.rate, Long.MAX_VALUE, Pace.FOREVER, 1),
+                new ResilientProducer.Delivery(ResilientProducer.Mode.RESILIENT, load.acks, SEND_TIMEOUT, overrides),
+                new Identity(runId == null ? Identity.newRunId() : runId, Identity.newProducerId()),
+                Optional.of(load.ledger));
     }
 
     private ResilientProducer.Summary produce() throws Exception {
@@ -147,26 +155,25 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public long acknowledged() {
-        return producer.acknowledged();
+        return producer == null ? 0 : producer.acknowledged();
     }
 
     @Override
     public Duration longestGap() {
-        // ResilientProducer holds this lock while it updates the gaps.
-        synchronized (producer) {
-            ResilientProducer.Gap longest = producer.gaps.longest.get(WitnessedWrites.WHOLE_TOPIC);
-            return longest == null ? Duration.ZERO : longest.length();
-        }
+        return Optional.ofNullable(producer)
+                .flatMap(ResilientProducer.Sender::longestGap)
+                .map(ResilientProducer.Gap::length)
+                .orElse(Duration.ZERO);
     }
 
     @Override
     public ResilientProducer.Backlog backlog() {
-        return producer.backlog();
+        return producer == null ? ResilientProducer.Backlog.NONE : producer.backlog();
     }
 
     @Override
     public int partitions() {
-        return producer.partitions();
+        return producer == null ? 0 : producer.partitions();
     }
 
     @Override

@@ -146,7 +146,8 @@ public final class UserProducer implements ProducingClient {
         program.stop();
 
         long acknowledged = acknowledged();
-        return new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, writes.errors(), writes.longestGaps());
+        return new ResilientProducer.Summary(
+                acknowledged, acknowledged, 0, 0, writes.errors(), 0, writes.longestGaps());
     }
 
     @Override

@@ -14,6 +14,7 @@ import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.ResilientConsumer;
 import scripts.ResilientProducer;
+import scripts.TestSenders;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
@@ -178,12 +179,16 @@ class OutagesClusterTest {
     }
 
     private void killTheController(int kills) throws Exception {
-        ResilientProducer producer = new ResilientProducer();
-        producer.common.configure(
-                producer,
-                TestCluster.quiet(),
+        ResilientProducer.Sender producer = TestSenders.emitting(
                 events::add,
-                List.of("--topic", "phases", "--rate", "" + RATE, "--send-timeout", "1h", "-b", Cli.Common.LAB_NODES));
+                "--topic",
+                "phases",
+                "--rate",
+                "" + RATE,
+                "--send-timeout",
+                "1h",
+                "-b",
+                Cli.Common.LAB_NODES);
         Future<ResilientProducer.Summary> producing = background.submit(producer::produce);
         int asked = watch.requests();
         long began = System.nanoTime();
@@ -253,7 +258,7 @@ class OutagesClusterTest {
                 "each phase was seen: " + outage);
     }
 
-    private static boolean awaitAck(ResilientProducer producer, int partition, long after) throws Exception {
+    private static boolean awaitAck(ResilientProducer.Sender producer, int partition, long after) throws Exception {
         TestCluster.await("the producer has begun", () -> producer.partitions() == 8);
         return producer.awaitAckAfter(partition, after, TestCluster.PATIENCE);
     }
@@ -317,9 +322,8 @@ class OutagesClusterTest {
     @Test
     @Order(4)
     void aGroupsCoordinator() throws Exception {
-        ResilientProducer producer = new ResilientProducer();
         String[] args = {"--topic", "phases", "--rate", "" + RATE, "--send-timeout", "1h", "-b", Cli.Common.LAB_NODES};
-        producer.common.configure(producer, TestCluster.quiet(), events::add, List.of(args));
+        ResilientProducer.Sender producer = TestSenders.emitting(events::add, args);
         Future<ResilientProducer.Summary> producing = background.submit(producer::produce);
         Path file = TestCluster.HOME.resolve("coordinator.jsonl");
         String group = "timed";

@@ -72,7 +72,7 @@ class OutagesStreamTest extends OutageEvents {
                 .getKey();
         steps.forEach((at, list) -> list.forEach(step -> take(step, at, gaps)));
         Map<Integer, Double> longest = new TreeMap<>();
-        gaps.longest
+        gaps.longest()
                 .tailMap(0)
                 .forEach((partition, gap) -> longest.put(partition, gap.length().toNanos() / 1e3));
         OutageFindings seen = fault(first, 1, "kill").seen();

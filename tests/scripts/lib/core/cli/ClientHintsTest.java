@@ -29,7 +29,7 @@ class ClientHintsTest {
         "ssl.ca.location, ssl.truststore.location"
     })
     void aMisspeltNameIsRecognised(String written, String meant) {
-        assertEquals(Optional.of(meant), ClientHints.meant(written));
+        assertEquals(Optional.of(meant), ClientHints.correct(written));
     }
 
     /** They are read by clients, or by what is plugged into them. */
@@ -46,7 +46,7 @@ class ClientHintsTest {
                 "apicurio.registry.url"
             })
     void aNameThatMayBeRightIsNot(String written) {
-        assertEquals(Optional.empty(), ClientHints.meant(written));
+        assertEquals(Optional.empty(), ClientHints.correct(written));
     }
 
     @Test

@@ -80,7 +80,7 @@ class LabVerdictTest {
         checks = new LabChecks(cluster, journal, new LabFolder(directory, LabRun.FILES), verdict, null, null);
 
         var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));
-        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, gap));
+        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, gap));
     }
 
     private void runChecks(List<Experiment.Check> checks) throws Exception {
@@ -409,7 +409,7 @@ class LabVerdictTest {
     void reportsLongestPartitionStallSeparately() {
         var topicGap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4140));
         var partitionGap = new ResilientProducer.Gap(3, GAP_START, Duration.ofMillis(70_190));
-        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
+        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
         verdict.delivery = deliveryWithLoss("critical_data", 1);
 
         assertTrue(counts().contains("max stall 4.14 s (70.19 s on one partition)"), counts());

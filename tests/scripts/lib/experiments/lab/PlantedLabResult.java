@@ -46,7 +46,7 @@ public final class PlantedLabResult {
         ResilientProducer.Gap gap = new ResilientProducer.Gap(-1, gapStart, Duration.ofMillis(11_250));
 
         LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
-        verdict.sent = new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, 0, Map.of(-1, gap));
+        verdict.sent = new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, 0, 0, Map.of(-1, gap));
         return verdict;
     }
 

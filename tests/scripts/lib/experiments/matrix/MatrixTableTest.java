@@ -177,6 +177,7 @@ class MatrixTableTest {
             0,
             0,
             0,
+            0,
             Map.of(
                     0, new ResilientProducer.Gap(0, Instant.EPOCH, Duration.ofMillis(5400)),
                     -1, new ResilientProducer.Gap(-1, Instant.EPOCH, Duration.ofMillis(20))));

@@ -18,14 +18,14 @@ class MonotonicTest {
     @Test
     void anAcknowledgementFromBeforeTheKillDoesNotSayThatWritesFlow() {
         long killed = 7_000_000_000L;
-        assertFalse(ResilientProducer.isLater(killed - 1_000_000_000L, killed));
-        assertTrue(ResilientProducer.isLater(killed + 500_000_000L, killed));
-        assertFalse(ResilientProducer.isLater(null, killed), "of a partition without an acknowledgement");
+        assertFalse(ResilientProducer.Sender.isLater(killed - 1_000_000_000L, killed));
+        assertTrue(ResilientProducer.Sender.isLater(killed + 500_000_000L, killed));
+        assertFalse(ResilientProducer.Sender.isLater(null, killed), "of a partition without an acknowledgement");
     }
 
     @Test
     void aNanoTimeThatOverflowsIsStillLater() {
-        assertTrue(ResilientProducer.isLater(Long.MIN_VALUE + 5, Long.MAX_VALUE - 5));
+        assertTrue(ResilientProducer.Sender.isLater(Long.MIN_VALUE + 5, Long.MAX_VALUE - 5));
     }
 
     /**

@@ -18,6 +18,7 @@ import scripts.PerfTest;
 import scripts.PowerOff;
 import scripts.ResilientConsumer;
 import scripts.ResilientProducer;
+import scripts.TestSenders;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -152,9 +153,8 @@ class PowerOffTest {
         TestCluster.createTopic("power-leader", "--partitions", "1", "--if-not-exists");
         TestCluster.awaitInSync();
         Path ledger = folder.resolve("leader.jsonl");
-        ResilientProducer producer = new ResilientProducer();
         String options = "--topic power-leader --acks 1 --rate 200 --ledger " + ledger;
-        producer.common.configure(producer, TestCluster.quiet(), event -> {}, List.of(options.split(" ")));
+        ResilientProducer.Sender producer = TestSenders.quiet(options.split(" "));
         Future<?> producing = Executors.newSingleThreadExecutor().submit(producer::produce);
         int leader = leaderOf("power-leader");
         String[] followers = NodeSpec.IDS.stream()

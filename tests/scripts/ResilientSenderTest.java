@@ -1,0 +1,190 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.ResilientProducer.Clients;
+import scripts.ResilientProducer.Delivery;
+import scripts.ResilientProducer.Identity;
+import scripts.ResilientProducer.Listener;
+import scripts.ResilientProducer.Mode;
+import scripts.ResilientProducer.Pace;
+import scripts.ResilientProducer.Phase;
+import scripts.ResilientProducer.Report;
+import scripts.ResilientProducer.Result;
+import scripts.ResilientProducer.Sender;
+import scripts.ResilientProducer.Settings;
+import scripts.ResilientProducer.Stall;
+import scripts.ResilientProducer.Summary;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests the engine of resilient-producer. Each run sends two records to a producer with scripted responses. */
+class ResilientSenderTest {
+    private static final Listener QUIET = new Listener() {};
+
+    private enum Response {
+        AT_ONCE,
+        AT_CLOSE,
+        NEVER,
+        BUFFER_FULL
+    }
+
+    @TempDir
+    Path directory;
+
+    private final StringWriter err = new StringWriter();
+    private PlantedBrokers brokers;
+    private Clients clients;
+
+    @BeforeEach
+    void startBrokers() throws Exception {
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+        clients = brokers.clients(Clients::new);
+    }
+
+    @AfterEach
+    void stopBrokers() throws Exception {
+        brokers.close();
+    }
+
+    @Test
+    void offersARecordAgainWithoutCountingAnotherAttempt() throws Exception {
+        Summary summary = produce(Mode.RESILIENT, QUIET, Response.BUFFER_FULL, Response.BUFFER_FULL);
+
+        assertEquals(List.of(2L, 2L, 0L), List.of(summary.sent(), summary.acknowledged(), summary.errors()));
+    }
+
+    @Test
+    void writesEveryOutcomeToTheLedger() throws Exception {
+        produce(Mode.RESILIENT, QUIET, Response.AT_ONCE, Response.NEVER);
+
+        String ledger = Files.readString(directory.resolve("ledger")).replace("\"", "");
+        assertEquals("""
+            {ledger:2,run:r,producer:p,topic:t,topicId,acks:all,idempotent:true,mode:resilient,startOffsets,ts}
+            {seq:1,partition:0,offset:0,at,latencyUs}
+            {seq:2,attempt:1,outcome:indeterminate,partition:1,at,latencyUs,by:1,error:KafkaException: \
+            unresolved at exit}
+            {end:true,by:1,sent:2,acknowledged:1,failed:0,indeterminate:1,ts}
+            """, ledger.replaceAll("\\b(topicId|startOffsets|ts|at|latencyUs):(\\[.*]|[^,}]+)", "$1"));
+    }
+
+    /** Neither the extra attempts (3) nor the attempts without a response count as known duplicates. */
+    @Test
+    void reportsOnlyAcknowledgedCopiesAsDuplicates() throws Exception {
+        Report report = report();
+
+        Summary summary = produce(Mode.NAIVE, report, Response.BUFFER_FULL, Response.NEVER, Response.AT_CLOSE);
+        report.conclude(summary);
+
+        assertEquals(new Summary(2, 3, 1, 1, 2, 1, summary.gaps()), summary);
+        assertTrue(err.toString().contains("The acknowledged attempts include 1 duplicate from"), err.toString());
+    }
+
+    @Test
+    void printsOneLineForAStallAndOneForItsEnd() throws Exception {
+        Report report = report();
+
+        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO));
+        TestCluster.await("the notice", () -> err.toString().contains("watch-isr"));
+        report.onStall(new Stall(Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920)));
+
+        assertEquals(
+                List.of(
+                        "A record has waited 2.10 s for its acknowledgement. The client is still trying. Run"
+                                + " './jbang watch-isr' to see which partitions are affected.",
+                        "The stall has ended. The longest wait was 3.30 s. The summary excludes the 2.92 s before the"
+                                + " producer's first acknowledgement."),
+                err.toString().lines().toList());
+    }
+
+    @Test
+    void throwsAListenersFailureAfterEndingTheLedger() throws Exception {
+        var failure = new IllegalArgumentException();
+        Listener failing = new Listener() {
+            @Override
+            public void onResult(Result result) {
+                throw failure;
+            }
+        };
+
+        assertSame(failure, assertThrows(Exception.class, () -> produce(Mode.RESILIENT, failing)));
+        assertTrue(Files.readString(directory.resolve("ledger")).contains("\"end\":true"));
+    }
+
+    private Report report() {
+        ResilientProducer command = new ResilientProducer();
+        command.output.out = TestCluster.quiet();
+        command.output.err = new PrintWriter(err);
+        return command.new Report(clients, command.settings());
+    }
+
+    private Summary produce(Mode mode, Listener listener, Response... firstResponses) throws Exception {
+        var pace = new Pace(1_000, 2, Pace.FOREVER, 1);
+        var delivery = new Delivery(mode, "all", Duration.ofMillis(10), Map.of());
+        var settings =
+                new Settings("t", pace, delivery, new Identity("r", "p"), Optional.of(directory.resolve("ledger")));
+        return new Sender(clients, settings, listener) {
+            @Override
+            Producer<String, String> newProducer(Properties config) {
+                return new ScriptedProducer(firstResponses);
+            }
+        }.produce();
+    }
+
+    private static final class ScriptedProducer extends MockProducer<String, String> {
+        private final Response[] script;
+        private final List<Runnable> atClose = new ArrayList<>();
+        private int sends;
+
+        ScriptedProducer(Response[] script) {
+            this.script = script;
+        }
+
+        @Override
+        public Future<RecordMetadata> send(ProducerRecord<String, String> record, Callback callback) {
+            var metadata = new RecordMetadata(new TopicPartition("t", record.partition()), sends, 0, 0, 0, 0);
+            var response = new CompletableFuture<RecordMetadata>();
+            response.whenComplete((stored, error) -> callback.onCompletion(stored, (Exception) error));
+
+            switch (sends < script.length ? script[sends] : Response.AT_ONCE) {
+                case AT_ONCE -> response.complete(metadata);
+                case AT_CLOSE -> atClose.add(() -> response.complete(metadata));
+                case BUFFER_FULL -> response.completeExceptionally(new TimeoutException("The buffer is full."));
+                case NEVER -> {}
+            }
+            sends++;
+            return response;
+        }
+
+        @Override
+        public void close() {
+            atClose.forEach(Runnable::run);
+        }
+    }
+}

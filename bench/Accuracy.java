@@ -1,7 +1,5 @@
 package bench;
 
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -12,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -68,16 +67,20 @@ class Accuracy {
     }
 
     private static PerfTest.Summary loadSimulatedServer(int recordsPerSecond) throws Exception {
-        PerfTest perf = new PerfTest() {
+        var connector = new PerfTest.Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KnownServer(SERVER_RECORDS_PER_SECOND, SERVER_DELAY_MS);
             }
 
             @Override
-            public void requireTopic(Properties properties) {}
+            public Optional<String> checkTopics(
+                    PerfTest.Clients clients, List<String> topics, PerfTest.Listener listener) {
+                return Optional.empty();
+            }
         };
-        return measure(perf, "--topic t --record-size 10 --duration 2s --throughput " + recordsPerSecond);
+        var pace = new PerfTest.Pace(recordsPerSecond, Long.MAX_VALUE, Duration.ofSeconds(2), 0, Optional.empty());
+        return measure(connector, PerfTest.Workload.of("t", 10), pace);
     }
 
     /** A run lasts until its last response, which the server delays. */
@@ -100,6 +103,7 @@ class Accuracy {
         String apache = Commands.java() + " -cp " + commands.apacheTools() + " org.apache.kafka.tools.";
         String load = "--bootstrap-server " + Cli.Common.LAB_NODES + " --num-records " + PAUSED_RECORDS
                 + " --throughput 1000 --record-size 1000 --command-property acks=1 buffer.memory=262144 --topic ";
+        var pace = new PerfTest.Pace(1_000, PAUSED_RECORDS, PerfTest.Pace.FOREVER, 0, Optional.empty());
         Path output = commands.home.resolve("apache.txt");
 
         for (int round = 0; round < rounds; round++) {
@@ -107,7 +111,10 @@ class Accuracy {
             compareWithBroker(
                     "perf",
                     ours,
-                    () -> measure(new PerfTest(), load + ours).response().getMean() / 1e3);
+                    () -> measure(new PerfTest.Connector(), PerfTest.Workload.of(ours, 1_000), pace)
+                                    .response()
+                                    .getMean()
+                            / 1e3);
 
             String theirs = "apache-" + round;
             compareWithBroker("ProducerPerformance", theirs, () -> {
@@ -149,11 +156,18 @@ class Accuracy {
         return delaysMs.getAverage() - delaysMs.getMin();
     }
 
-    private static PerfTest.Summary measure(PerfTest perf, String options) throws Exception {
-        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        return perf.common
-                .configure(perf, nowhere, event -> {}, List.of(options.split(" ")))
-                .measure();
+    private static PerfTest.Summary measure(
+            PerfTest.Connector connector, PerfTest.Workload workload, PerfTest.Pace pace) throws Exception {
+        System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
+        Properties producer = new Properties();
+        producer.putAll(CLIENT);
+        producer.putAll(Map.of("acks", "1", "buffer.memory", "262144"));
+
+        var clients = new PerfTest.Clients(producer, Duration.ofSeconds(30), Cli.Common.LAB_NODES);
+        var settings = new PerfTest.Settings(workload, pace, PerfTest.Recording.DEFAULT);
+        return new PerfTest.LoadTest(connector, clients, settings, new PerfTest.Listener() {})
+                .measure()
+                .summary();
     }
 
     private void add(String name, double value) {

@@ -20,8 +20,11 @@ import org.apache.commons.statistics.distribution.TDistribution;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.clients.perf.LoadSeries;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Spread;
 
@@ -107,11 +110,13 @@ public class CompareSettings implements Callable<Integer> {
             description = "The target rate in records per second, or -1 for no limit (default: ${DEFAULT-VALUE}).")
     double throughput;
 
-    @Mixin
-    PerfTest.Load load = new PerfTest.Load();
+    @Mixin(name = "Load")
+    PerfTest.LoadOptions load = new PerfTest.LoadOptions();
 
     @Mixin
-    PerfTest.Common common = new PerfTest.Common();
+    Cli.Common common = new Cli.Common();
+
+    private final LoadSeries series = new LoadSeries(load, common);
 
     /** A ratio to A with its 95 % confidence interval. */
     record Ratio(double mean, double low, double high) {
@@ -163,15 +168,19 @@ public class CompareSettings implements Callable<Integer> {
 
     private void print(List<Row> rows) {
         byLetter().forEach((letter, setting) -> {
-            String properties = setting.isBlank() ? "(no properties)" : PerfTest.printable(setting);
+            String properties = setting.isBlank() ? "(no properties)" : Cli.printable(setting);
             common.out.printf(Locale.ROOT, "%s: %s%n", letter, properties);
         });
-        String interval = "RATIO TO A (95% CONFIDENCE INTERVAL)";
-        common.out.printf(Locale.ROOT, "%-12s %-3s %14s   %s%n", "FIGURE", "", "MEDIAN", interval);
+
+        List<List<String>> table = new ArrayList<>();
+        table.add(List.of("FIGURE", "", "MEDIAN", "RATIO TO A (95% CONFIDENCE INTERVAL)"));
         for (Row row : rows) {
-            Object ratio = Objects.requireNonNullElse(row.ratio, "");
-            common.out.printf(Locale.ROOT, "%-12s %-3s %14.2f   %s%n", row.figure, row.setting, row.median, ratio);
+            String median = String.format(Locale.ROOT, "%.2f", row.median);
+            table.add(List.of(row.figure, row.setting, median, Objects.toString(row.ratio, "")));
         }
+        int medianColumn = table.get(0).indexOf("MEDIAN");
+        TextTable.of(table, column -> column != medianColumn).lines().forEach(common.out::println);
+
         long intervals = rows.stream().filter(row -> row.ratio != null).count();
         common.say(
                 "Expect about one in 20 confidence intervals to miss the true ratio by chance. This table has %d"
@@ -186,7 +195,7 @@ public class CompareSettings implements Callable<Integer> {
     /** Runs all rounds and emits {@code comparison} for each row with a ratio. */
     List<Row> compare() throws Exception {
         if (rounds < 2) {
-            throw new PerfTest.Exit(2, "--rounds must be at least 2, because one round gives no confidence interval.");
+            throw new Cli.Exit(2, "--rounds must be at least 2, because one round gives no confidence interval.");
         }
         Map<String, String> compared = byLetter();
         compared.values().forEach(CompareSettings::properties);
@@ -224,14 +233,14 @@ public class CompareSettings implements Callable<Integer> {
             if (all.get(i) != null) byLetter.put("" + (char) ('A' + i), all.get(i));
         }
         if (byLetter.size() < 2 || !byLetter.containsKey(FIRST) || all.size() > MOST_SETTINGS) {
-            throw new PerfTest.Exit(2, "Specify 2 to 26 settings to compare. Use --setting 'NAME=VALUE ...' for each.");
+            throw new Cli.Exit(2, "Specify 2 to 26 settings to compare. Use --setting 'NAME=VALUE ...' for each.");
         }
         return byLetter;
     }
 
     private static void requireNone(List<String> lettered) {
         if (lettered.stream().anyMatch(Objects::nonNull)) {
-            throw new PerfTest.Exit(
+            throw new Cli.Exit(
                     2,
                     "The options --a through --f can't be combined with --setting. Use --setting for every setting.");
         }
@@ -242,7 +251,7 @@ public class CompareSettings implements Callable<Integer> {
         for (String pair : setting.isBlank() ? new String[0] : setting.trim().split("\\s+")) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw new PerfTest.Exit(2, "'" + pair + "' in '" + setting + "' must have the form NAME=VALUE.");
+                throw new Cli.Exit(2, "'" + pair + "' in '" + setting + "' must have the form NAME=VALUE.");
             }
             properties.put(pair.substring(0, equals), pair.substring(equals + 1));
         }
@@ -333,49 +342,31 @@ public class CompareSettings implements Callable<Integer> {
 
     /** Runs the load with a setting. Tests override it. */
     PerfTest.Summary load(String setting) throws Exception {
-        PerfTest perf = perf();
         Map<String, String> properties = properties(setting);
-        String topic = properties.remove("topic");
-        load.overrides.clear();
-        load.overrides.putAll(properties);
-        perf.load = load;
-        perf.common = common;
-        perf.quiet = true;
-        perf.duration = duration;
-        perf.throughput = throughput;
-        PerfTest.Summary run = measure(perf, topic);
-        if (run.interrupted()) throw new InterruptedException();
-        requireComparable(setting, run);
-        return run;
+        Optional<String> topic = Optional.ofNullable(properties.remove("topic"));
+        var pace = new PerfTest.Pace(throughput, Long.MAX_VALUE, duration, 0, Optional.empty());
+
+        PerfTest.Result result = series.run(connector(), new LoadSeries.Load(pace, topic, properties), progress -> {});
+        requireComparable(setting, result.summary());
+        return result.summary();
     }
 
-    /** @param topic in place of --topic; null for that one */
-    private PerfTest.Summary measure(PerfTest perf, String topic) throws Exception {
-        String given = load.topic;
-        load.topic = Objects.requireNonNullElse(topic, given);
-        try {
-            return perf.measure();
-        } finally {
-            load.topic = given;
-        }
-    }
-
-    /** Creates a perf. Tests put a producer of known delays in its place. */
-    PerfTest perf() {
-        return new PerfTest();
+    /** Tests substitute a producer with known behavior. */
+    PerfTest.Connector connector() {
+        return new PerfTest.Connector();
     }
 
     private static void requireComparable(String setting, PerfTest.Summary run) {
         String with = "With the setting '" + setting + "', ";
         if (run.records() == 0 || run.failed() > 0) {
-            int code = run.records() == 0 ? PerfTest.ALL_FAILED : 1;
+            int code = run.records() == 0 ? Cli.ALL_FAILED : 1;
             String failed = PerfTest.countOf(run.failed(), "send");
-            throw new PerfTest.Exit(code, with + failed + " failed, so the settings can't be compared.");
+            throw new Cli.Exit(code, with + failed + " failed, so the settings can't be compared.");
         }
         PerfTest.ReadBack read = run.read();
         if (read != null && read.missing() > 0) {
             String missing = PerfTest.countOf(read.missing(), "acknowledged record");
-            throw new PerfTest.Exit(PerfTest.INCOMPLETE, with + missing + " couldn't be read back within --timeout.");
+            throw new Cli.Exit(Cli.INCOMPLETE, with + missing + " couldn't be read back within --timeout.");
         }
     }
 

@@ -30,7 +30,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,6 +39,8 @@ import scripts.lib.clients.perf.Consumption;
 import scripts.lib.clients.perf.TopicRun;
 import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.StandardStream;
@@ -92,7 +93,7 @@ class ConsumerPerf implements Callable<Integer> {
             names = "--slo",
             split = ",",
             paramLabel = "OBJECTIVE",
-            converter = PerfTest.Objective.Reader.class,
+            converter = PerfTest.ObjectiveParser.class,
             description = "Exit with code 15 if the run misses any of these comma-separated SLOs. Set a minimum rate"
                     + " with throughput=9000 (records/s) or mb=9 (MB/s). Set a maximum latency with p99=50ms, avg=10ms"
                     + " or max=1s. Latency is the time from a record's timestamp until poll() returns the record. It is"
@@ -100,12 +101,12 @@ class ConsumerPerf implements Callable<Integer> {
     List<PerfTest.Objective> objectives = List.of();
 
     @Mixin
-    PerfTest.Common common = new PerfTest.Common();
+    Cli.Common common = new Cli.Common();
 
-    @ArgGroup(validate = false)
+    @Mixin
     ConsumerOptions options = new ConsumerOptions();
 
-    @ArgGroup(validate = false)
+    @Mixin
     OutputOptions output = new OutputOptions();
 
     static class ConsumerOptions {
@@ -208,7 +209,7 @@ class ConsumerPerf implements Callable<Integer> {
         check();
         Properties properties = properties();
         common.nameCluster(properties); // where a group commits
-        common.usable(properties);
+        common.options.clientsFor(properties).usableAddresses();
         Consumer<ByteBuffer, ByteBuffer> consumer = consumer(properties);
         try {
             connect(consumer);
@@ -241,11 +242,11 @@ class ConsumerPerf implements Callable<Integer> {
             refuse(true, "--date-format is not a valid format: " + e.getMessage() + ".");
         }
         useMilliseconds();
-        refuse(common.timeout.isZero(), "--timeout must be greater than zero.");
+        refuse(common.options.timeout.isZero(), "--timeout must be greater than zero.");
     }
 
     private static void refuse(boolean wrong, String sentence) {
-        if (wrong) throw new PerfTest.Exit(2, sentence);
+        if (wrong) throw new Cli.Exit(2, sentence);
     }
 
     /** Reads a --timeout without a unit as Apache's tool does; elsewhere in this toolkit it is in seconds. */
@@ -254,23 +255,24 @@ class ConsumerPerf implements Callable<Integer> {
         if (given == null) return;
         String last =
                 given.originalStringValues().get(given.originalStringValues().size() - 1);
-        if (last.matches("\\d+")) common.timeout = Duration.ofMillis(Long.parseLong(last));
+        if (last.matches("\\d+")) common.options.timeout = Duration.ofMillis(Long.parseLong(last));
     }
 
     private Properties properties() throws Exception {
         if (options.consumerConfig != null) {
             boolean isTwice = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
             refuse(isTwice, "--consumer.config is the deprecated name of --command-config. Use only one of them.");
-            common.commandConfig = options.consumerConfig;
+            common.options.commandConfig = options.consumerConfig;
             common.say("--consumer.config is deprecated. Use --command-config instead.");
         }
         Properties properties = common.client();
         // They are of the application that the file is for: in its group, a second run would have nothing to read.
         properties.keySet().removeAll(Set.of("group.id", "auto.offset.reset"));
         boolean given = common.spec.commandLine().getParseResult().hasMatchedOption("--bootstrap-server");
-        PerfTest.ClientHints.add(properties, options.commandProperties, common);
-        if (given) properties.put("bootstrap.servers", common.bootstrapServer);
-        common.bootstrapServer = properties.getProperty("bootstrap.servers");
+        properties.putAll(ClientHints.parse(options.commandProperties));
+        ClientHints.checkSpelling(properties, common::sayOnce);
+        if (given) properties.put("bootstrap.servers", common.options.bootstrapServer);
+        common.options.bootstrapServer = properties.getProperty("bootstrap.servers");
         set(properties, "group.id", options.group, "perf-consumer-" + new SplittableRandom().nextInt(100_000));
         set(properties, "max.partition.fetch.bytes", options.fetchSize, 1 << 20);
         set(properties, "receive.buffer.bytes", options.socketBufferSize, 2 << 20);
@@ -295,7 +297,7 @@ class ConsumerPerf implements Callable<Integer> {
 
     /** Makes a consumer, which copies neither keys nor values; tests replace it by one of known delays. */
     Consumer<ByteBuffer, ByteBuffer> consumer(Properties properties) {
-        return PerfTest.Common.create(
+        return Clients.create(
                 p -> new KafkaConsumer<>(p, new ByteBufferDeserializer(), new ByteBufferDeserializer()), properties);
     }
 
@@ -303,20 +305,20 @@ class ConsumerPerf implements Callable<Integer> {
     private void connect(Consumer<?, ?> consumer) {
         List<PartitionInfo> partitions = new ArrayList<>();
         if (topic != null) {
-            partitions.addAll(consumer.partitionsFor(topic, common.timeout));
+            partitions.addAll(consumer.partitionsFor(topic, common.options.timeout));
         } else {
-            consumer.listTopics(common.timeout).forEach((name, infos) -> {
+            consumer.listTopics(common.options.timeout).forEach((name, infos) -> {
                 if (include.matcher(name).matches()) partitions.addAll(infos);
             });
         }
         if (partitions.isEmpty()) {
             String missing = topic == null
                     ? "No topic matches --include " + include
-                    : "Topic " + PerfTest.printable(topic) + " does not exist";
-            throw new PerfTest.Exit(PerfTest.INCOMPLETE, missing + " at " + common.bootstrapServer + ".");
+                    : "Topic " + Cli.printable(topic) + " does not exist";
+            throw new Cli.Exit(Cli.INCOMPLETE, missing + " at " + common.options.bootstrapServer + ".");
         }
         PartitionInfo any = partitions.get(0);
-        consumer.committed(Set.of(new TopicPartition(any.topic(), any.partition())), common.timeout);
+        consumer.committed(Set.of(new TopicPartition(any.topic(), any.partition())), common.options.timeout);
     }
 
     private int measure(Consumer<?, ?> consumer) {
@@ -332,7 +334,7 @@ class ConsumerPerf implements Callable<Integer> {
         } else {
             consumer.subscribe(List.of(topic), run);
         }
-        TopicRun.End end = run.read(consumer, numRecords, common.timeout, this::polled);
+        TopicRun.End end = run.read(consumer, numRecords, common.options.timeout, this::polled);
         terminal.close();
         return report(consumer, end);
     }
@@ -379,7 +381,7 @@ class ConsumerPerf implements Callable<Integer> {
                         .with("corrupt", end == TopicRun.End.CORRUPT)
                         .toArray());
         if (output.printMetrics) {
-            PerfTest.printMetrics(common.json ? common.err : common.out, Map.copyOf(consumer.metrics()));
+            PerfTest.Formats.printMetrics(common.json ? common.err : common.out, Map.copyOf(consumer.metrics()));
         }
         sayLatencies(latencies);
         List<String> missed = missedObjectives(whole, latencies);
@@ -399,15 +401,18 @@ class ConsumerPerf implements Callable<Integer> {
         return latencies.getTotalCount() > 0 && run.records.aheadMs() == 0;
     }
 
-    private PerfTest.Latencies byKind(Histogram latencies) {
-        PerfTest.Latencies byKind = new PerfTest.Latencies();
+    private PerfTest.Latencies byKind(Histogram latencies, PerfTest.Kind... emptyKinds) {
+        PerfTest.Latencies byKind = new PerfTest.Latencies(emptyKinds);
         byKind.add(PerfTest.Kind.E2E, latencies);
         return byKind;
     }
 
     private EventFields fields(Consumption consumption, Histogram latencies) {
         EventFields fields = consumption.fields();
-        if (hasLatencies(latencies)) byKind(latencies).fields().forEach(fields::with);
+        if (hasLatencies(latencies)) {
+            // A consumer has no service time, but released events contain its fields with zeros.
+            PerfTest.Formats.fields(byKind(latencies, PerfTest.Kind.SERVICE)).forEach(fields::with);
+        }
         return fields;
     }
 
@@ -418,7 +423,7 @@ class ConsumerPerf implements Callable<Integer> {
                     "Latency can't be measured, because a producer's clock is at least %d ms ahead of this machine's.",
                     aheadMs);
         } else if (latencies.getTotalCount() > 0) {
-            byKind(latencies).print(common);
+            PerfTest.Formats.table(byKind(latencies)).forEach(common.err::println);
         }
     }
 
@@ -461,16 +466,16 @@ class ConsumerPerf implements Callable<Integer> {
             return 130;
         }
         if (run.partitions() == 0) {
-            common.say("The group assigned no partition to this consumer within %s.", seconds(common.timeout));
-            return PerfTest.INCOMPLETE;
+            common.say("The group assigned no partition to this consumer within %s.", seconds(common.options.timeout));
+            return Cli.INCOMPLETE;
         }
         if (end == TopicRun.End.NOTHING_MORE) {
             String sentence = "The consumer received only %d of %s. It stopped after waiting %s for more (--timeout).";
             String wanted = PerfTest.countOf(numRecords, "record");
-            common.say(sentence, run.records.records(), wanted, seconds(common.timeout));
-            return PerfTest.INCOMPLETE;
+            common.say(sentence, run.records.records(), wanted, seconds(common.options.timeout));
+            return Cli.INCOMPLETE;
         }
-        return missed.isEmpty() ? 0 : PerfTest.MISSED;
+        return missed.isEmpty() ? 0 : Cli.MISSED;
     }
 
     private static String seconds(Duration duration) {

@@ -12,10 +12,13 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.clients.perf.LoadSeries;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.events.EventFields;
@@ -69,13 +72,16 @@ class FindMaxRate implements Callable<Integer> {
     private static final int RECOVERY_PROBES = 10;
     private static final Duration PROBE = Duration.ofMillis(600);
 
+    /** This is enough for the highest latency that perf records, which is an hour. */
+    private static final int MIN_VALUE_COLUMNS = 10;
+
     @HelpLayout.Group("Search options")
     @Option(
             names = "--slo",
             required = true,
             split = ",",
             paramLabel = "OBJECTIVE",
-            converter = PerfTest.Objective.Reader.class,
+            converter = PerfTest.ObjectiveParser.class,
             description = "A comma-separated list of the SLOs that a rate must meet, such as p99=50ms, avg=10ms, max=1s"
                     + " or failed=0. Latency is measured from when a record is scheduled to be sent until it is"
                     + " acknowledged. With --e2e, you can also limit the end-to-end latency, as in e2e-p99.9=1s.")
@@ -101,11 +107,13 @@ class FindMaxRate implements Callable<Integer> {
             description = "Stop searching after this long (default: 90 times the --step duration).")
     Duration maxDuration;
 
-    @Mixin
-    PerfTest.Load load = new PerfTest.Load();
+    @Mixin(name = "Load")
+    PerfTest.LoadOptions load = new PerfTest.LoadOptions();
 
     @Mixin
-    PerfTest.Common common = new PerfTest.Common();
+    Cli.Common common = new Cli.Common();
+
+    private final LoadSeries series = new LoadSeries(load, common);
 
     /**
      * A rate tried once.
@@ -138,7 +146,7 @@ class FindMaxRate implements Callable<Integer> {
     /** A load: what perf measured, and its backlog over time. */
     record Loaded(PerfTest.Summary all, List<Backlog> backlog) {
         PerfTest.Summary steady() {
-            return all.judged();
+            return all.withoutWarmup();
         }
 
         /** Returns how many records were not read back; those of the warm-up count as well. */
@@ -148,7 +156,7 @@ class FindMaxRate implements Callable<Integer> {
 
         /**
          * Returns by how much the backlog grew after the first fifth, in records per second: from half to half, by the
-         * medians. It is 0 if that is no more than the backlog fluctuates.
+         * medians. It is 0 if that is no more than the backlog fluctuates, and NaN if there are too few samples.
          */
         double growth(Duration time) {
             double seconds = time.toMillis() / 1000.0;
@@ -156,7 +164,9 @@ class FindMaxRate implements Callable<Integer> {
             double middle = (begin + seconds) / 2;
             double[] first = between(begin, middle);
             double[] second = between(middle, seconds);
-            if (first.length < 4 || second.length < 4) return 0;
+            if (first.length < 4 || second.length < 4) {
+                return Double.NaN;
+            }
             double rise = quantile(second, 0.5) - quantile(first, 0.5);
             double fluctuation = (quartileRange(first) + quartileRange(second)) / 2;
             return Math.abs(rise) > fluctuation ? rise / ((seconds - begin) / 2) : 0;
@@ -210,14 +220,14 @@ class FindMaxRate implements Callable<Integer> {
         Answer answer = find();
         if (answer.rate == 0 && !answer.gaveUp && !interrupted) {
             String why = answer.steps.get(answer.steps.size() - 1).why;
-            throw new PerfTest.Exit(
-                    PerfTest.MISSED,
+            throw new Cli.Exit(
+                    Cli.MISSED,
                     "No rate down to " + Math.round(answer.missed) + " records/s meets " + wanted() + ". " + why);
         }
         if (!common.json && answer.rate > 0) print(answer);
         explain(answer);
         if (interrupted) return 130;
-        return answer.gaveUp ? PerfTest.INCOMPLETE : 0;
+        return answer.gaveUp ? Cli.INCOMPLETE : 0;
     }
 
     private String wanted() {
@@ -289,14 +299,14 @@ class FindMaxRate implements Callable<Integer> {
 
     private void requireSearchable() {
         if (from <= 0 || duration.toMillis() < 100) {
-            throw new PerfTest.Exit(2, "--from must be greater than 0, and --step must be at least 100ms.");
+            throw new Cli.Exit(2, "--from must be greater than 0, and --step must be at least 100ms.");
         }
         for (PerfTest.Objective objective : objectives) {
             if (objective.kind() == PerfTest.Kind.E2E && !load.e2e) {
-                throw new PerfTest.Exit(2, "--slo " + objective.text() + " needs --e2e.");
+                throw new Cli.Exit(2, "--slo " + objective.text() + " needs --e2e.");
             }
             if (objective.atLeast()) {
-                throw new PerfTest.Exit(
+                throw new Cli.Exit(
                         2,
                         "--slo " + objective.text() + " can't be used, because the rate is what this command searches"
                                 + " for. Specify a latency SLO, such as p99=50ms.");
@@ -412,7 +422,7 @@ class FindMaxRate implements Callable<Integer> {
         EventFields fields = new EventFields()
                 .with("rate", rate)
                 .with("reached", step.reached)
-                .with("growth", growth)
+                .with("growth", Double.isNaN(growth) ? 0 : growth)
                 .with("held", step.held())
                 .with("values", values);
         common.emit("rate-step", fields.toArray());
@@ -420,23 +430,28 @@ class FindMaxRate implements Callable<Integer> {
     }
 
     private void say(Step step) {
+        StringBuilder names = new StringBuilder();
+        StringBuilder values = new StringBuilder();
+        step.values.forEach((name, value) -> {
+            String cell = " %" + Math.max(MIN_VALUE_COLUMNS, name.length()) + "s";
+            String figure = value == null ? "-" : String.format(Locale.ROOT, "%.2f", value);
+            names.append(String.format(Locale.ROOT, cell, name));
+            values.append(String.format(Locale.ROOT, cell, figure));
+        });
+
         if (steps.isEmpty()) {
-            String names = String.join(" ", step.values.keySet());
-            common.say("%12s %12s %12s  %s", "records/s", "reached", "queue grows", names);
+            common.say("%10s %10s %12s%s", "records/s", "reached", "queue grows", names);
         }
-        String values = step.values.values().stream()
-                .map(value -> value == null ? "-" : String.format(Locale.ROOT, "%.2f", value))
-                .collect(Collectors.joining(" "));
-        String outcome = step.held() ? "held" : "missed";
-        common.say("%12.0f %12.0f %10.0f/s  %-32s %s", step.rate, step.reached, step.growth, values, outcome);
+        String growth = Double.isNaN(step.growth) ? "-" : Math.round(step.growth) + "/s";
+        common.say(
+                "%10.0f %10.0f %12s%s  %s", step.rate, step.reached, growth, values, step.held() ? "held" : "missed");
     }
 
     /** Returns how a step missed; null if it held. */
     private String whyMissed(Loaded loaded, double rate, double growth, double grows) {
         PerfTest.Summary steady = loaded.steady();
         Optional<String> objective = objectives.stream()
-                .map(wanted -> wanted.missed(steady))
-                .filter(Objects::nonNull)
+                .flatMap(wanted -> wanted.missed(steady).stream())
                 .findFirst();
         if (objective.isPresent()) return objective.get();
         if (growth > grows * rate) return String.format(Locale.ROOT, "The backlog grew by %.0f records/s.", growth);
@@ -449,24 +464,24 @@ class FindMaxRate implements Callable<Integer> {
     /** Runs a load. Tests override it. */
     Loaded load(double rate, Duration time) throws Exception {
         List<Backlog> backlog = new ArrayList<>();
-        PerfTest perf = perf();
-        perf.load = load;
-        perf.common = common;
-        perf.quiet = true;
-        perf.duration = time;
-        perf.throughput = rate;
-        perf.warmupRecords = (long) (rate * time.toMillis() / 1000 / 5);
-        perf.backlog = (seconds, records) -> backlog.add(new Backlog(seconds, records));
-        PerfTest.Summary all = perf.measure();
-        if (all.interrupted()) throw new InterruptedException();
-        if (all.records() == 0) {
-            throw new PerfTest.Exit(PerfTest.ALL_FAILED, "Every send failed (" + perf.errors() + ").");
+        Consumer<PerfTest.Progress> sampler = progress -> {
+            if (progress.share() < 1) {
+                backlog.add(new Backlog(progress.seconds(), progress.backlog()));
+            }
+        };
+        long warmup = (long) (rate * time.toMillis() / 1000 / 5);
+        var pace = new PerfTest.Pace(rate, Long.MAX_VALUE, time, warmup, Optional.empty());
+
+        PerfTest.Result result =
+                series.run(connector(), new LoadSeries.Load(pace, Optional.empty(), Map.of()), sampler);
+        if (result.summary().records() == 0) {
+            throw new Cli.Exit(Cli.ALL_FAILED, "Every send failed (" + PerfTest.Formats.errors(result) + ").");
         }
-        return new Loaded(all, backlog);
+        return new Loaded(result.summary(), backlog);
     }
 
-    /** Creates a perf. Tests put a producer of known capacity in its place. */
-    PerfTest perf() {
-        return new PerfTest();
+    /** Tests substitute a producer with known behavior. */
+    PerfTest.Connector connector() {
+        return new PerfTest.Connector();
     }
 }

@@ -16,8 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +27,9 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.cli.TextTable;
 
 /**
  * Adds the histograms of {@code perf --hdr-log} of several machines, each tag (service time, response time, end to end)
@@ -174,21 +175,25 @@ public class MergeLatency implements Callable<Integer> {
     }
 
     private void print(Map<String, Histogram> merged) {
-        String header = columns(percentile -> String.format(Locale.ROOT, " %10s", "P" + percentile));
-        common.out.printf(Locale.ROOT, "%-14s %10s %10s%s %10s%n", "LATENCY, MS", "COUNT", "AVG", header, "MAX");
-        merged.forEach((tag, us) -> {
-            String name = Cli.printable(tag);
-            String values = columns(percentile -> String.format(Locale.ROOT, " %10.2f", ms(us, percentile)));
-            double average = us.getMean() / 1000;
-            double max = us.getMaxValue() / 1000.0;
-            common.out.printf(
-                    Locale.ROOT, "%-14s %10d %10.2f%s %10.2f%n", name, us.getTotalCount(), average, values, max);
-        });
-        remarks.forEach(common.out::println);
+        List<String> header = new ArrayList<>(List.of("LATENCY, MS", "COUNT", "AVG"));
+        PERCENTILES.forEach(percentile -> header.add("P" + percentile));
+        header.add("MAX");
+
+        List<List<String>> rows = new ArrayList<>(List.of(header));
+        merged.forEach((tag, us) -> rows.add(row(tag, us)));
+        String table = TextTable.of(rows, 1, TerminalWidth.of(common.out));
+        Stream.concat(table.lines(), remarks.stream()).forEach(common.out::println);
     }
 
-    private static String columns(Function<String, String> column) {
-        return PERCENTILES.stream().map(column).collect(Collectors.joining());
+    /** A histogram without records has no latencies, although it reports zeros. */
+    private static List<String> row(String tag, Histogram us) {
+        List<Double> figuresMs = new ArrayList<>(List.of(us.getMean() / 1000));
+        PERCENTILES.forEach(percentile -> figuresMs.add(ms(us, percentile)));
+        figuresMs.add(us.getMaxValue() / 1000.0);
+
+        List<String> row = new ArrayList<>(List.of(Cli.printable(tag), String.valueOf(us.getTotalCount())));
+        figuresMs.forEach(ms -> row.add(us.getTotalCount() == 0 ? "-" : String.format(Locale.ROOT, "%.2f", ms)));
+        return row;
     }
 
     private static double ms(Histogram us, String percentile) {

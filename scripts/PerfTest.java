@@ -5,7 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
-// Compression is native code, of which newer JVMs warn.
+// Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
@@ -15,18 +15,12 @@ package scripts;
 import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.*;
-import static java.util.concurrent.CompletableFuture.supplyAsync;
+import static java.util.concurrent.TimeUnit.*;
 import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.annotation.Annotation;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.lang.management.*;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
-import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -34,7 +28,7 @@ import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
-import java.time.format.*;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,9 +36,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.*;
 import org.HdrHistogram.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -52,15 +44,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigException;
-import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Utils;
@@ -69,28 +58,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Measures throughput and latency: a drop-in for {@code kafka-producer-perf-test}, with its flags and output lines.
+ * Measures a producer's throughput and latency, with the options and result lines of kafka-producer-perf-test.
  *
- * <p>A {@link Sender} for each producer sends records when {@link Schedule} says, and with {@code --e2e} a
- * {@link Reader} reads them back. Each thread records latencies in a {@link Tally}, and {@link Reporter} adds them up.
- * Every record counts, in microseconds of the monotonic clock. At a limited rate there are two latencies: service time,
- * from {@code send()}, and response time, from when the record was due: it shows stalls that delayed the load.
- *
- * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
- *
- * <pre>perf --topic t --num-records 1000000 --throughput -1 --record-size 1000 --command-property acks=1</pre>
+ * <p>The essential call is {@code producer.send(record, callback)}, in {@link LoadTest.Sender}. The time until the
+ * callback is the service time. It isn't enough: while send() blocks, the next records wait without being timed, which
+ * is called coordinated omission. At a limited rate, this script therefore also measures the response time, which
+ * starts when a record was due. Every record is counted, in microseconds of the monotonic clock.
  */
 @Command(
         name = "perf",
         header = {
-            "./jbang perf --topic test_topic --num-records 100000 \\",
-            "    --throughput -1 --record-size 1000",
-            "./jbang perf --topic test_topic --duration 30s --throughput 2000 \\",
-            "    --record-size 1000 --slo p99=50ms"
+            "  ./jbang perf --topic test_topic --num-records 100000 \\",
+            "      --throughput -1 --record-size 1000",
+            "  ./jbang perf --topic test_topic --duration 30s --throughput 2000 \\",
+            "      --record-size 1000 --slo p99=50ms"
         },
         description = {
             "Sends records to a topic, and measures throughput and latency. It accepts the "
@@ -106,16 +90,8 @@ import picocli.CommandLine.TypeConversionException;
             "            --throughput RATE [OPTION...]"
         })
 public class PerfTest implements Callable<Integer> {
-    private static final long HIGHEST_US = TimeUnit.HOURS.toMicros(1);
-    /** How long records in flight may still take after Ctrl-C, also when no broker answers. */
-    private static final Duration CLOSE = Duration.ofSeconds(5);
-
-    private static final String IDENTITY = "perf", UNANSWERED = "an acknowledgement timeout";
-    private static final long SAMPLE = 20_000_000;
-
-    @HelpLayout.Group("Load")
     @Option(names = "--num-records", paramLabel = "N", description = "The number of records to send.")
-    public Long numRecords;
+    Long numRecords;
 
     @Option(
             names = "--duration",
@@ -128,92 +104,1475 @@ public class PerfTest implements Callable<Integer> {
             required = true,
             paramLabel = "RATE",
             description = "The target rate in records per second. Use -1 to send as fast as possible.")
-    public double throughput;
+    double throughput;
 
-    @Mixin
-    public Load load = new Load();
-
-    @HelpLayout.Group("Measurement")
-    @Option(
-            names = "--slo",
-            split = ",",
-            paramLabel = "OBJECTIVE",
-            converter = Objective.Reader.class,
-            description = "Exit with code 15 if the run misses any of these comma-separated SLOs. You can set an upper"
-                    + " limit on latency (p99=50ms, avg=10ms, max=1s), end-to-end latency (e2e-p99.9=1s) or the number"
-                    + " of failed sends (failed=0). You can also require a minimum rate in records or MB per second"
-                    + " (throughput=9000, mb=9).")
-    List<Objective> objectives = List.of();
-
-    @Mixin
-    public Common common = new Common();
-
-    @Option(
-            names = "--reporting-interval",
-            paramLabel = "MS",
-            description = "The time between progress lines, in milliseconds (default: 5000).")
-    long intervalMs = 5000;
-
-    @Option(
-            names = "--warmup-records",
-            paramLabel = "N",
-            description = "Treat the first N records as a warm-up. These records are excluded from the latency table,"
-                    + " the --slo checks and the --hdr-log file.")
-    long warmupRecords;
-
-    @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")
-    boolean printMetrics;
-
-    @Option(
-            names = "--hdr-log",
-            paramLabel = "FILE",
-            description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
-                    + " merge-latency can read.")
-    public Path hdrLog;
-
-    @Option(
-            names = "--ledger",
-            paramLabel = "FILE",
-            description = "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
-                    + " for lost records.")
-    public File ledgerFile;
-
-    @HelpLayout.Group("Load")
     @Option(
             names = "--start-at",
             paramLabel = "TIME",
-            converter = StartTime.class,
             description = "Wait until this time before sending, so that several machines can start together. Specify"
                     + " the time in the form 14:05 or 2026-01-01T14:05Z.")
     Instant startAt;
 
-    // Of earlier releases; --json, --print-metrics and merge-latency do more.
-    @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
-    boolean csv;
+    @Mixin(name = "Load")
+    LoadOptions load = new LoadOptions();
 
-    @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
-    boolean explain;
+    @Mixin(name = "Measurement")
+    MeasurementOptions measurement = new MeasurementOptions();
 
-    @Option(
-            names = "--percentiles",
-            hidden = true,
-            description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
-    Path percentiles;
+    @Mixin(name = "Connection")
+    ConnectionOptions connection = new ConnectionOptions();
 
-    /** What is sent, and how: the same options in find-max-rate and compare-settings. */
-    public static class Load {
-        @HelpLayout.Group("Load")
+    @Mixin(name = "Output")
+    Output output = new Output();
+
+    Connector connector = new Connector();
+
+    public static void main(String... args) {
+        System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
+    }
+
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
+        return new PerfTest().runner().run(out, err, args);
+    }
+
+    Runner runner() {
+        Runner runner = new Runner(this, output, connection);
+        // As in Apache's tools, the last of two values wins, and names may be abbreviated.
+        runner.commandLine.setOverwrittenOptionsAllowed(true).setAbbreviatedOptionsAllowed(true);
+        runner.commandLine.registerConverter(Instant.class, PerfTest::parseStartTime);
+        Numbers.registerConverters(runner.commandLine);
+        OptionGroups.install(runner.commandLine);
+        return runner;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        Consumer<String> warnings = output::say;
+        Settings settings = settings(warnings);
+        Clients clients = connect(warnings);
+
+        try (Report report = new Report(clients, settings)) {
+            Result result = new LoadTest(connector, clients, settings, report).measure();
+            return report.conclude(result);
+        }
+    }
+
+    // ---- The engine ----
+
+    private static final double BYTES_PER_MB = 1 << 20;
+    private static final double MICROS_PER_MS = 1_000;
+    private static final long DEFAULT_TRANSACTION_MS = 3_000;
+
+    public record Settings(Workload workload, Pace pace, Recording recording) {}
+
+    /**
+     * @param consumers how many consumers read the records back, or 0 to skip the end-to-end latency
+     * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
+     */
+    public record Workload(List<String> topics, Contents contents, int producers, int consumers, long transactionMs) {
+        /** Returns a workload in which one producer sends records without keys. */
+        public static Workload of(String topic, int recordBytes) {
+            Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
+            Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), List.of(), 0);
+            return new Workload(List.of(topic), contents, 1, 0, DEFAULT_TRANSACTION_MS);
+        }
+    }
+
+    /** The rate, the count and the warm-up are totals across the producers. A negative rate is unlimited. */
+    public record Pace(double recordsPerSecond, long count, Duration duration, long warmup, Optional<Instant> startAt) {
+        /** Twice this duration still fits in a long of nanoseconds. */
+        public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 2);
+    }
+
+    public record Recording(Duration interval, Optional<Path> hdrLog, Optional<Path> ledger) {
+        public static final Recording DEFAULT =
+                new Recording(Duration.ofSeconds(5), Optional.empty(), Optional.empty());
+
+        /** Fails if a run would overwrite a file that perf didn't write. */
+        private void checkFiles() throws IOException {
+            if (hdrLog.isPresent()) {
+                requireReplaceable(hdrLog.get(), "#" + LatencyLog.TITLE, "--hdr-log");
+            }
+            if (ledger.isPresent()) {
+                requireReplaceable(ledger.get(), Ledger.BEGINNING, "--ledger");
+            }
+        }
+    }
+
+    /** Performs one run. Each client has a thread, and the calling thread adds up their measurements. */
+    public static final class LoadTest {
+        /** After an interrupt, the records in flight get this long, even if no broker responds. */
+        private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+        private static final Duration STOP_TIMEOUT = CLOSE_TIMEOUT.plusSeconds(2);
+        private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+        private static final long SAMPLE_INTERVAL_MS = 20;
+        private static final long WAKE_UP_MARGIN_MS = 1_000;
+        private static final long PACED_THREAD_START_MS = 50;
+        private static final long UNPACED_THREAD_START_MS = 10;
+        private static final int MAX_UNSENT_STEPS = 1_000;
+
+        /** This header holds the run's ID, the record's index, and the time at which the record was due. */
+        private static final String IDENTITY_HEADER = "perf";
+
+        private static final int IDENTITY_BYTES = 3 * Long.BYTES;
+
+        private final Connector connector;
+        private final Clients clients;
+        private final Workload workload;
+        private final Pace pace;
+        private final Recording recording;
+        private final Listener listener;
+        private final boolean isPaced;
+        private final boolean isTransactional;
+
+        private final long runId = new SplittableRandom().nextLong();
+        private final List<Sender> senders = new ArrayList<>();
+        private final List<Reader> readers = new ArrayList<>();
+        private final ExecutorService threads = Executors.newCachedThreadPool();
+        private final CountDownLatch sending;
+        private final Meter meter;
+        private final Meter.Tallies failures;
+        private final LatencyLog log = new LatencyLog();
+        private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
+        private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
+        private Optional<Ledger> ledger = Optional.empty();
+
+        private volatile Schedule schedule;
+        private volatile boolean isInterrupted;
+        private volatile Throwable failure;
+
+        /** As in Apache's tool, the run ends when the last producer has committed and closed. */
+        private volatile long endNanos;
+
+        public LoadTest(Connector connector, Clients clients, Settings settings, Listener listener) {
+            this.connector = connector;
+            this.clients = clients;
+            this.listener = listener;
+            workload = settings.workload;
+            pace = settings.pace;
+            recording = settings.recording;
+            isPaced = pace.recordsPerSecond > 0;
+            isTransactional = clients.properties().containsKey("transactional.id");
+            sending = new CountDownLatch(workload.producers);
+            meter = new Meter(pace.warmup, log);
+            failures = meter.newTallies(Kind.FAILED, Kind.UNANSWERED);
+        }
+
+        /** After an interrupt, this returns the measurements so far. */
+        public Result measure() throws Exception {
+            long startMs = prepare();
+            GcPauses pausesBefore = GcPauses.since(GcPauses.NONE);
+            try {
+                Stream.concat(senders.stream(), readers.stream()).forEach(this::start);
+                threads.shutdown();
+                monitor();
+            } catch (InterruptedException e) {
+                stop();
+            } finally {
+                threads.shutdownNow();
+            }
+
+            Result result = finish(startMs, GcPauses.since(pausesBefore));
+            if (failure != null) {
+                throw new ExecutionException(failure);
+            }
+            listener.onEnd(result);
+            return result;
+        }
+
+        /** One of N producers. It sends every Nth record when that record is due. */
+        private final class Sender implements Worker {
+            private final Producer<byte[], byte[]> producer;
+            private final String[] topics = workload.topics.toArray(String[]::new);
+            private final Contents contents = workload.contents;
+            private final boolean isReadBack = workload.consumers > 0;
+            private final SplittableRandom random;
+
+            private final Meter.Tallies tallies =
+                    isPaced ? meter.newTallies(Kind.SERVICE, Kind.RESPONSE) : meter.newTallies(Kind.SERVICE);
+            private final Meter.Tallies commits = isTransactional ? meter.newTallies(Kind.COMMIT) : null;
+            private final Ledger.Part ledgerPart = ledger.map(Ledger::part).orElse(null);
+            private final BitSet acknowledged = new BitSet();
+            private long next;
+
+            Sender(Producer<byte[], byte[]> producer, int firstIndex) {
+                this.producer = producer;
+                next = firstIndex;
+                random = new SplittableRandom(contents.seed + firstIndex);
+            }
+
+            @Override
+            public void run() throws InterruptedException {
+                Schedule plan = schedule;
+                long end = plan.dueWithin(plan.lengthNanos);
+                boolean isInTransaction = false;
+                long commitNanos = 0;
+
+                while (next < end) {
+                    byte[] key = contents.keys.generate(next, random);
+                    byte[] value = contents.values.generate(next, random);
+                    long dueNanos = plan.dueNanos(next);
+                    long nowNanos = sleepUntil(dueNanos);
+                    if (plan.isOver(nowNanos)) {
+                        break;
+                    }
+                    if (isTransactional && !isInTransaction) {
+                        producer.beginTransaction();
+                        isInTransaction = true;
+                        nowNanos = System.nanoTime();
+                        commitNanos = nowNanos + MILLISECONDS.toNanos(workload.transactionMs);
+                    }
+
+                    TimedRecord record = new TimedRecord(key, value, next, isPaced ? dueNanos : nowNanos, nowNanos);
+                    producer.send(record, record);
+                    next += workload.producers;
+
+                    if (isInTransaction && nowNanos - commitNanos >= 0) {
+                        commit();
+                        isInTransaction = false;
+                    }
+                }
+
+                if (isInTransaction) {
+                    commit();
+                }
+                producer.flush();
+            }
+
+            /** The record is its own callback, so that timing it allocates nothing more. */
+            private final class TimedRecord extends ProducerRecord<byte[], byte[]> implements Callback {
+                private final Tally tally;
+                private final long index;
+                private final long dueNanos;
+                private final long sentNanos;
+
+                TimedRecord(byte[] key, byte[] value, long index, long dueNanos, long sentNanos) {
+                    super(topics[(int) (index % topics.length)], null, null, key, value, headersFor(index, dueNanos));
+                    this.index = index;
+                    this.dueNanos = dueNanos;
+                    this.sentNanos = sentNanos;
+                    tally = tallies.of(index);
+                    if (sentNanos < tally.firstSendNanos) {
+                        tally.firstSendNanos = sentNanos;
+                    }
+                }
+
+                @Override
+                public void onCompletion(RecordMetadata metadata, Exception error) {
+                    long nowNanos = System.nanoTime();
+                    if (error != null) {
+                        recordFailure(this, error, nowNanos);
+                        return;
+                    }
+
+                    tally.acknowledged(nowNanos, sentNanos, dueNanos, value().length);
+                    if (isReadBack) {
+                        acknowledged.set((int) index);
+                    }
+                    if (ledgerPart != null && metadata != null && metadata.hasOffset()) {
+                        ledgerPart.acknowledged(metadata.partition(), metadata.offset());
+                    }
+                }
+            }
+
+            private List<Header> headersFor(long index, long dueNanos) {
+                if (!isReadBack) {
+                    return contents.headers;
+                }
+
+                ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
+                identity.putLong(runId).putLong(index).putLong(dueNanos);
+                List<Header> headers = new ArrayList<>(contents.headers);
+                headers.add(new RecordHeader(IDENTITY_HEADER, identity.array()));
+                return headers;
+            }
+
+            private void commit() {
+                long startNanos = System.nanoTime();
+                producer.commitTransaction();
+                if (ledgerPart != null) {
+                    ledgerPart.committed();
+                }
+                commits.of(next - workload.producers).record(Kind.COMMIT, System.nanoTime() - startNanos, 1);
+            }
+
+            /** Returns the current time, which saves the caller a second reading of the clock. */
+            private static long sleepUntil(long dueNanos) throws InterruptedException {
+                while (!Thread.interrupted()) {
+                    long nowNanos = System.nanoTime();
+                    if (nowNanos >= dueNanos) {
+                        return nowNanos;
+                    }
+                    LockSupport.parkNanos(dueNanos - nowNanos);
+                }
+                throw new InterruptedException();
+            }
+
+            /** Closing a producer removes its metrics, and doesn't wait if the thread is marked as interrupted. */
+            @Override
+            public void close() {
+                Thread.interrupted();
+                metrics.putAll(producer.metrics());
+                producer.close(CLOSE_TIMEOUT);
+                endNanos = System.nanoTime();
+                if (isPaced) {
+                    recordUnsent(schedule, System.nanoTime());
+                }
+                sending.countDown();
+            }
+
+            /** Records that were due but never sent have waited too. There may be millions, so they go in steps. */
+            private void recordUnsent(Schedule plan, long nowNanos) {
+                long end = plan.dueWithin(plan.lengthNanos);
+                int stride = workload.producers;
+                long step = Math.max(1, (end - next) / stride / MAX_UNSENT_STEPS);
+                while (next < end) {
+                    long phaseEnd = next < pace.warmup ? Math.min(pace.warmup, end) : end;
+                    long count = Math.min(step, (phaseEnd - next - 1) / stride + 1);
+                    tallies.of(next).record(Kind.RESPONSE, nowNanos - plan.dueNanos(next + count / 2 * stride), count);
+                    next += count * stride;
+                }
+            }
+        }
+
+        /** This needs a lock, because failures arrive on both the sending threads and the network threads. */
+        private synchronized void recordFailure(Sender.TimedRecord record, Exception error, long nowNanos) {
+            long waitedNanos = nowNanos - record.sentNanos;
+            if (isInterrupted) {
+                // Our own close aborted this send. Its wait counts, because it may be the reason for the interrupt.
+                record.tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
+                failures.of(record.index).record(Kind.UNANSWERED, waitedNanos, 1);
+                return;
+            }
+
+            failures.of(record.index).record(Kind.FAILED, waitedNanos, 1);
+            String type = error.getClass().getSimpleName();
+            if (errors.merge(error instanceof TimeoutException ? Result.TIMEOUT : type, 1L, Long::sum) == 1) {
+                listener.onNewError(error, Duration.ofNanos(waitedNanos));
+            }
+        }
+
+        /** A consumer that reads this run's records back, to measure the end-to-end latency. */
+        private final class Reader implements Worker {
+            private final org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer;
+            private final Meter.Tallies tallies = meter.newTallies(Kind.E2E);
+            private final BitSet seen = new BitSet();
+            private volatile long records;
+            private volatile long bytes;
+            private volatile long duplicates;
+            private volatile long lastReadNanos;
+
+            Reader() {
+                String isolation = isTransactional ? "read_committed" : "read_uncommitted";
+                var config = clients.propertiesWith(Map.of("enable.auto.commit", false, "isolation.level", isolation));
+                config.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
+                consumer = Clients.create(connector::consumer, config);
+            }
+
+            /** Seeking is lazy, so this asks for the positions before any record is sent. */
+            void seekToEnd(int readerIndex) {
+                List<TopicPartition> all = workload.topics.stream()
+                        .flatMap(topic -> consumer.partitionsFor(topic).stream())
+                        .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
+                        .toList();
+                boolean hasTooMany = workload.consumers > Math.max(1, all.size());
+                refuse(hasTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
+
+                IntStream own = IntStream.range(0, all.size()).filter(i -> i % workload.consumers == readerIndex);
+                consumer.assign(own.mapToObj(all::get).toList());
+                consumer.seekToEnd(consumer.assignment());
+                consumer.assignment().forEach(consumer::position);
+            }
+
+            /** Reads until every acknowledged record has arrived, or none has arrived for the whole timeout. */
+            @Override
+            public void run() {
+                long timeoutNanos = clients.timeout().toNanos();
+                long activeNanos = System.nanoTime();
+                while (sending.getCount() > 0 || countUnread() > 0 && System.nanoTime() - activeNanos < timeoutNanos) {
+                    long before = records;
+                    consumer.poll(POLL_TIMEOUT).forEach(this::read);
+                    if (records > before || sending.getCount() > 0) {
+                        activeNanos = System.nanoTime();
+                    }
+                }
+            }
+
+            private synchronized void read(ConsumerRecord<byte[], byte[]> record) {
+                long nowNanos = System.nanoTime();
+                Header header = record.headers().lastHeader(IDENTITY_HEADER);
+                ByteBuffer identity = header == null ? null : Utils.wrapNullable(header.value());
+                if (identity == null || identity.remaining() != IDENTITY_BYTES || identity.getLong() != runId) {
+                    return;
+                }
+
+                int index = (int) identity.getLong();
+                if (seen.get(index)) {
+                    duplicates++;
+                } else {
+                    seen.set(index);
+                    tallies.of(index).record(Kind.E2E, nowNanos - identity.getLong(), 1);
+                    bytes += record.value().length;
+                    records++;
+                    lastReadNanos = nowNanos;
+                }
+            }
+
+            synchronized void removeSeen(BitSet indexes) {
+                indexes.andNot(seen);
+            }
+
+            @Override
+            public void close() {
+                consumer.close();
+            }
+        }
+
+        private interface Worker extends AutoCloseable {
+            void run() throws InterruptedException;
+        }
+
+        /** Connects, opens the files and fixes the schedule. Returns the start by the wall clock, in milliseconds. */
+        private long prepare() throws Exception {
+            try {
+                connect();
+                // A full disk should fail the run now, and not at its end.
+                ledger.ifPresent(Ledger::checkpoint);
+
+                // The time that the threads need to start must not count as latency.
+                long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
+                long leadMs = pace.startAt.isPresent() ? awaitStart(pace.startAt.get()) : threadStartMs;
+                long startNanos = System.nanoTime() + MILLISECONDS.toNanos(leadMs);
+                long startMs = System.currentTimeMillis() + leadMs;
+
+                // The readers keep the records' indexes in a BitSet.
+                long count = readers.isEmpty() ? pace.count : Math.min(pace.count, Integer.MAX_VALUE);
+                schedule = new Schedule(startNanos, pace.recordsPerSecond, count, pace.duration.toNanos());
+                meter.begin(startNanos);
+                listener.onStart();
+                if (recording.hdrLog.isPresent()) {
+                    log.open(recording.hdrLog.get(), startMs);
+                }
+                return startMs;
+            } catch (Exception e) {
+                // A caller such as find-max-rate keeps running, and so would the clients.
+                senders.forEach(sender -> sender.producer.close(Duration.ZERO));
+                readers.forEach(Reader::close);
+                throw e;
+            }
+        }
+
+        /** Fetches the metadata and finds the transaction coordinator, so that the first record doesn't wait. */
+        private void connect() throws Exception {
+            recording.checkFiles();
+            String topicId =
+                    connector.checkTopics(clients, workload.topics, listener).orElse(null);
+            String topic = workload.topics.get(0);
+            ledger = recording.ledger.map(file -> new Ledger(file, runId, topic, topicId, clients.properties()));
+
+            for (int i = 0; i < workload.producers; i++) {
+                String suffix = i == 0 ? "" : "-" + (i + 1);
+                String clientId = clients.properties().getProperty("client.id", "perf-producer-client");
+                Properties config = clients.propertiesWith(Map.of("client.id", clientId + suffix));
+                config.computeIfPresent("transactional.id", (name, id) -> id + suffix);
+
+                Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
+                senders.add(new Sender(producer, i));
+                workload.topics.forEach(producer::partitionsFor);
+                if (isTransactional) {
+                    producer.initTransactions();
+                }
+            }
+            for (int i = 0; i < workload.consumers; i++) {
+                readers.add(new Reader());
+                readers.get(i).seekToEnd(i);
+            }
+        }
+
+        /** Sleeps until shortly before the start, as a busy machine wakes up late. Returns the milliseconds left. */
+        private long awaitStart(Instant start) throws InterruptedException {
+            // A machine that started late would silently reduce the combined load.
+            long waitMs = Duration.between(Instant.now(), start).toMillis();
+            refuse(waitMs < 0, "--start-at " + start + " passed while perf was connecting. Choose a later time.");
+
+            listener.onWaiting(start);
+            Thread.sleep(Math.max(0, waitMs - WAKE_UP_MARGIN_MS));
+            return Math.max(0, Duration.between(Instant.now(), start).toMillis());
+        }
+
+        private void start(Worker worker) {
+            threads.execute(() -> {
+                try (worker) {
+                    worker.run();
+                } catch (InterruptedException | InterruptException e) {
+                    // The run was interrupted, or another worker has failed.
+                } catch (Throwable e) {
+                    failure = e;
+                    threads.shutdownNow();
+                }
+            });
+        }
+
+        private void monitor() throws InterruptedException {
+            Silence silence = new Silence();
+            while (!threads.awaitTermination(SAMPLE_INTERVAL_MS, MILLISECONDS)) {
+                long nowNanos = System.nanoTime();
+                if (nowNanos > schedule.startNanos) {
+                    reportProgress(nowNanos - schedule.startNanos, silence);
+                }
+
+                ledger.ifPresent(Ledger::collect);
+                if (nowNanos - meter.intervalStartNanos >= recording.interval.toNanos()) {
+                    listener.onInterval(meter.endInterval());
+                    // A failure doesn't matter yet, because the disk may have room again at the end.
+                    ledger.ifPresent(file -> tryWriting(file::checkpoint));
+                }
+            }
+        }
+
+        private void reportProgress(long elapsedNanos, Silence silence) {
+            long failed = errors.values().stream().mapToLong(count -> count).sum();
+            long finished = meter.acknowledged() + failed;
+            long due = schedule.dueWithin(elapsedNanos);
+            if (silence.hasBegun(elapsedNanos, finished, due)) {
+                listener.onSilence();
+            }
+
+            long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
+            double share = Math.max((double) finished / pace.count, (double) elapsedNanos / schedule.lengthNanos);
+            listener.onProgress(new Progress(elapsedNanos / 1e9, share, finished, due - done));
+        }
+
+        /** The schedule is cut short, so that only the records that were due by now count as unsent. */
+        private void stop() throws InterruptedException {
+            endNanos = System.nanoTime();
+            schedule = new Schedule(schedule.startNanos, schedule.rate, schedule.count, endNanos - schedule.startNanos);
+            isInterrupted = true;
+            threads.shutdownNow();
+            threads.awaitTermination(STOP_TIMEOUT.toMillis(), MILLISECONDS);
+        }
+
+        private Result finish(long startMs, GcPauses pauses) {
+            Interval remainder = meter.endInterval();
+            if (remainder.summary.latencies.hasValues()) {
+                listener.onRemainder(remainder);
+            }
+            Summary summary = meter.summarize(endNanos, readers.isEmpty() ? null : readBack(), isInterrupted);
+
+            // The records' timestamps come from the wall clock, which may have been set back during the run.
+            long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds * 1000) + 1);
+            var end = new Ledger.End(summary.failed(), summary.latencies.count(Kind.UNANSWERED), untilMs);
+            List<String> fileErrors = new ArrayList<>();
+            ledger.flatMap(file ->
+                            tryWriting(threads.isTerminated() ? () -> file.finish(end) : () -> file.checkpoint()))
+                    .ifPresent(error -> fileErrors.add(error));
+            log.close().ifPresent(fileErrors::add);
+            return new Result(summary, errors, metrics, pauses, fileErrors);
+        }
+
+        private ReadBack readBack() {
+            long lastNanos = readers.stream().mapToLong(r -> r.lastReadNanos).reduce(0, Math::max);
+            double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
+            long records = sumOfReaders(r -> r.records);
+            double mbPerSec = sumOfReaders(r -> r.bytes) / BYTES_PER_MB / seconds;
+            return new ReadBack(records, records / seconds, mbPerSec, countUnread(), sumOfReaders(r -> r.duplicates));
+        }
+
+        private int countUnread() {
+            BitSet unread = new BitSet();
+            senders.forEach(sender -> unread.or(sender.acknowledged));
+            readers.forEach(reader -> reader.removeSeen(unread));
+            return unread.cardinality();
+        }
+
+        private long sumOfReaders(ToLongFunction<Reader> figure) {
+            return readers.stream().mapToLong(figure).sum();
+        }
+    }
+
+    /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
+    private record Schedule(long startNanos, double rate, long count, long lengthNanos) {
+        long dueNanos(long index) {
+            return rate > 0 ? startNanos + (long) (index * 1e9 / rate) : startNanos;
+        }
+
+        long dueWithin(long elapsedNanos) {
+            return rate > 0 ? (long) Math.min(count, Math.ceil(elapsedNanos * rate / 1e9)) : count;
+        }
+
+        /** A record that was due in time is sent even after a stall, but only until twice the planned length. */
+        boolean isOver(long nowNanos) {
+            return nowNanos - startNanos >= (rate > 0 ? 2 * lengthNanos : lengthNanos);
+        }
+    }
+
+    /** Gives the engine its access to Kafka. Tests substitute clients with known delays. */
+    public static class Connector {
+        private static final long MAX_LOOKUP_MS = 30_000;
+
+        public Producer<byte[], byte[]> producer(Properties config) {
+            return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        }
+
+        public org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties config) {
+            return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        }
+
+        /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */
+        public Optional<String> checkTopics(Clients clients, List<String> topics, Listener listener) throws Exception {
+            clients.usableAddresses();
+            long ms = Math.min(clients.timeout().toMillis(), MAX_LOOKUP_MS);
+            var limits = Map.of("default.api.timeout.ms", ms, "request.timeout.ms", ms, "retries", Integer.MAX_VALUE);
+            Admin admin = Clients.create(Admin::create, clients.propertiesWith(limits));
+            try {
+                Optional<String> id = Optional.empty();
+                for (String topic : topics) {
+                    id = checkTopic(admin, topic, listener);
+                }
+                return id;
+            } finally {
+                admin.close(Duration.ZERO);
+            }
+        }
+
+        private static Optional<String> checkTopic(Admin admin, String topic, Listener listener) throws Exception {
+            try {
+                var found = admin.describeTopics(List.of(topic)).allTopicNames().get();
+                return Optional.of(found.get(topic).topicId().toString());
+            } catch (ExecutionException e) {
+                refuse(e.getCause() instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
+                if (e.getCause() instanceof AuthorizationException) {
+                    // The principal may still be allowed to write.
+                    return Optional.empty();
+                } else if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    throw e;
+                } else if (!brokersCreateTopics(admin)) {
+                    String advice = "Create it with './jbang create-topic " + topic + "'.";
+                    throw new Exit(ALL_FAILED, "Topic " + topic + " does not exist. " + advice);
+                }
+                listener.onMissingTopic(topic);
+                return Optional.empty();
+            }
+        }
+
+        private static boolean brokersCreateTopics(Admin admin) throws InterruptedException {
+            try {
+                Node any = admin.describeCluster().nodes().get().iterator().next();
+                ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, any.idString());
+                var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+                var setting = config.get("auto.create.topics.enable");
+                return setting == null || !"false".equals(setting.value());
+            } catch (ExecutionException notAllowed) {
+                return true;
+            }
+        }
+    }
+
+    public interface Listener {
+        /** The brokers will create the topic. */
+        default void onMissingTopic(String topic) {}
+
+        default void onWaiting(Instant start) {}
+
+        default void onStart() {}
+
+        default void onProgress(Progress progress) {}
+
+        default void onSilence() {}
+
+        /** This is called on a client's thread, once for each type of error. */
+        default void onNewError(Exception error, Duration waited) {}
+
+        /** @throws InterruptedException to end the run early */
+        default void onInterval(Interval interval) throws InterruptedException {}
+
+        /** Receives the time after the last full interval. */
+        default void onRemainder(Interval interval) {}
+
+        default void onEnd(Result result) {}
+    }
+
+    // ---- The engine: measuring ----
+
+    /** The kinds of latency. A send is unanswered if it had no outcome when the run was interrupted. */
+    public enum Kind {
+        SERVICE,
+        RESPONSE,
+        E2E,
+        COMMIT,
+        FAILED,
+        UNANSWERED;
+
+        final String tag = name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Holds one thread's measurements, which need neither a lock nor an allocation. It works like HdrHistogram's
+     * SingleWriterRecorder, but swaps the bytes together with the latencies, so that both describe the same records.
+     */
+    public static final class Tally {
+        private final Kind[] kinds;
+        private final WriterReaderPhaser phaser = new WriterReaderPhaser();
+        private final AtomicLong records = new AtomicLong();
+        private volatile Sample current;
+        private volatile long firstSendNanos = Long.MAX_VALUE;
+
+        public Tally(Kind... kinds) {
+            this.kinds = kinds;
+            current = new Sample(kinds);
+        }
+
+        public void acknowledged(long nowNanos, long sentNanos, long dueNanos, int bytes) {
+            recordSend(nowNanos, sentNanos, dueNanos, bytes);
+            // A single writer doesn't need an atomic addition.
+            records.lazySet(records.getPlain() + 1);
+        }
+
+        void recordSend(long nowNanos, long sentNanos, long dueNanos, int bytes) {
+            long phase = phaser.writerCriticalSectionEnter();
+            Sample sample = current;
+            sample.latencies.record(Kind.SERVICE, nowNanos - sentNanos, 1);
+            sample.latencies.record(Kind.RESPONSE, nowNanos - dueNanos, 1);
+            sample.bytes += bytes;
+            phaser.writerCriticalSectionExit(phase);
+        }
+
+        void record(Kind kind, long nanos, long count) {
+            long phase = phaser.writerCriticalSectionEnter();
+            current.latencies.record(kind, nanos, count);
+            phaser.writerCriticalSectionExit(phase);
+        }
+
+        /** Starts a new sample, and returns the old one as soon as the writer has left it. */
+        private Sample take() {
+            Sample taken = current;
+            current = new Sample(kinds);
+            phaser.readerLock();
+            phaser.flipPhase();
+            phaser.readerUnlock();
+            return taken;
+        }
+    }
+
+    private static final class Sample {
+        final Latencies latencies;
+        long bytes;
+
+        Sample(Kind... kinds) {
+            latencies = new Latencies(kinds);
+        }
+
+        void add(Sample other) {
+            other.latencies.forEach(latencies::add);
+            bytes += other.bytes;
+        }
+    }
+
+    /** A histogram of microseconds for each kind of latency that is measured. */
+    public static final class Latencies extends EnumMap<Kind, Histogram> {
+        private static final long HIGHEST_US = HOURS.toMicros(1);
+        private static final int SIGNIFICANT_DIGITS = 3;
+
+        Latencies(Kind... kinds) {
+            super(Kind.class);
+            for (Kind kind : kinds) {
+                histogram(kind);
+            }
+        }
+
+        private Histogram histogram(Kind kind) {
+            return computeIfAbsent(kind, absent -> new Histogram(1, HIGHEST_US, SIGNIFICANT_DIGITS));
+        }
+
+        private void record(Kind kind, long nanos, long count) {
+            Histogram us = get(kind);
+            if (us != null) {
+                us.recordValueWithCount(Math.min(Math.max(nanos, 0) / 1000, HIGHEST_US), count);
+            }
+        }
+
+        void add(Kind kind, Histogram us) {
+            if (us.getTotalCount() > 0) {
+                histogram(kind).add(us);
+            }
+        }
+
+        long count(Kind kind) {
+            return containsKey(kind) ? get(kind).getTotalCount() : 0;
+        }
+
+        boolean hasValues() {
+            return values().stream().anyMatch(us -> us.getTotalCount() > 0);
+        }
+
+        /** Returns {@code avg}, {@code max} or a percentile such as {@code p99.9}, in milliseconds. */
+        public static double ms(Histogram us, String figure) {
+            return switch (figure) {
+                case "avg" -> us.getMean() / MICROS_PER_MS;
+                case "max" -> us.getMaxValue() / MICROS_PER_MS;
+                default -> us.getValueAtPercentile(Double.parseDouble(figure.substring(1))) / MICROS_PER_MS;
+            };
+        }
+    }
+
+    /** Adds up the tallies of all threads, for each interval and for the whole run. */
+    private static final class Meter {
+        /** A record belongs to the warm-up by its index, however late it is acknowledged. */
+        record Tallies(long warmupRecords, Tally warmup, Tally steady) {
+            Tally of(long index) {
+                return index < warmupRecords ? warmup : steady;
+            }
+        }
+
+        private final long warmupRecords;
+        private final LatencyLog log;
+        private final List<Tallies> threads = new ArrayList<>();
+        private final Sample total = new Sample(Kind.SERVICE);
+        private final Sample steadyTotal = new Sample(Kind.SERVICE);
+        private long startNanos;
+        private long intervalStartNanos;
+
+        Meter(long warmupRecords, LatencyLog log) {
+            this.warmupRecords = warmupRecords;
+            this.log = log;
+        }
+
+        Tallies newTallies(Kind... kinds) {
+            Tallies tallies = new Tallies(warmupRecords, new Tally(kinds), new Tally(kinds));
+            threads.add(tallies);
+            return tallies;
+        }
+
+        void begin(long nanos) {
+            startNanos = nanos;
+            intervalStartNanos = nanos;
+        }
+
+        long acknowledged() {
+            return threads.stream()
+                    .mapToLong(tallies -> tallies.warmup.records.get() + tallies.steady.records.get())
+                    .sum();
+        }
+
+        Interval endInterval() {
+            Sample sample = new Sample(Kind.SERVICE);
+            Sample warmup = new Sample();
+            long nowNanos = System.nanoTime();
+            for (Tallies tallies : threads) {
+                sample.add(tallies.steady.take());
+                warmup.add(tallies.warmup.take());
+            }
+
+            log.append(sample.latencies, (intervalStartNanos - startNanos) / 1e9, (nowNanos - startNanos) / 1e9);
+            steadyTotal.add(sample);
+            sample.add(warmup);
+            total.add(sample);
+
+            double seconds = (nowNanos - intervalStartNanos) / 1e9;
+            intervalStartNanos = nowNanos;
+            boolean isSteady = steadyTotal.latencies.hasValues() && !warmup.latencies.hasValues();
+            return new Interval(new Summary(seconds, sample.bytes, sample.latencies, null, false, null), isSteady);
+        }
+
+        Summary summarize(long endNanos, ReadBack read, boolean isInterrupted) {
+            Summary steady = null;
+            if (warmupRecords > 0) {
+                LongStream firstSends = threads.stream().mapToLong(tallies -> tallies.steady.firstSendNanos);
+                double seconds = (endNanos - firstSends.reduce(endNanos, Math::min)) / 1e9;
+                steady = new Summary(seconds, steadyTotal.bytes, steadyTotal.latencies, null, isInterrupted, null);
+            }
+            double seconds = (endNanos - startNanos) / 1e9;
+            return new Summary(seconds, total.bytes, total.latencies, read, isInterrupted, steady);
+        }
+    }
+
+    /** Detects that records are waiting, and that none has had an outcome for a while. */
+    static final class Silence {
+        private static final long LIMIT_NANOS = SECONDS.toNanos(5);
+
+        private long finishedBefore = -1;
+        private long deadlineNanos;
+
+        /** Returns true once for each silence. The wait starts with the first call at the earliest. */
+        boolean hasBegun(long elapsedNanos, long finished, long due) {
+            if (finished > finishedBefore || due <= finished) {
+                finishedBefore = finished;
+                deadlineNanos = elapsedNanos + LIMIT_NANOS;
+            } else if (elapsedNanos >= deadlineNanos) {
+                deadlineNanos = Long.MAX_VALUE;
+                return true;
+            }
+            return false;
+        }
+    }
+
+    // ---- The engine: results ----
+
+    /** The backlog counts the records that are due, but have no outcome or haven't been read back. */
+    public record Progress(double seconds, double share, long finished, long backlog) {}
+
+    public record Interval(Summary summary, boolean isSteady) {}
+
+    /** A record is missing if it was acknowledged, but wasn't read within the timeout. */
+    public record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
+
+    /** The errors count the failed sends by type. The file errors explain which files are incomplete. */
+    public record Result(
+            Summary summary,
+            Map<String, Long> errors,
+            Map<MetricName, Metric> metrics,
+            GcPauses pauses,
+            List<String> fileErrors) {
+        static final String TIMEOUT = "an acknowledgement timeout";
+    }
+
+    /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
+    public record GcPauses(long count, long ms) {
+        static final GcPauses NONE = new GcPauses(0, 0);
+
+        static GcPauses since(GcPauses earlier) {
+            long count = 0;
+            long ms = 0;
+            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+                if (!collector.getName().matches(".*(Cycles|Concurrent).*")) {
+                    count += collector.getCollectionCount();
+                    ms += collector.getCollectionTime();
+                }
+            }
+            return new GcPauses(count - earlier.count, ms - earlier.ms);
+        }
+    }
+
+    /** A run or a part of one. Without consumers, {@code read} is null. Without a warm-up, {@code steady} is. */
+    public record Summary(
+            double seconds, long bytes, Latencies latencies, ReadBack read, boolean interrupted, Summary steady) {
+        private static final double MIN_SECONDS = 1e-9;
+        private static final double RATE_TOLERANCE = 0.02;
+        private static final double CLOSING_SECONDS = 0.2;
+
+        public Summary {
+            seconds = Math.max(seconds, MIN_SECONDS);
+        }
+
+        Histogram service() {
+            return latencies.get(Kind.SERVICE);
+        }
+
+        /** At an unlimited rate, every record is due at once, so this falls back to the service time. */
+        public Histogram response() {
+            return latencies.getOrDefault(Kind.RESPONSE, service());
+        }
+
+        public long failed() {
+            return latencies.count(Kind.FAILED);
+        }
+
+        public long records() {
+            return service().getTotalCount() - latencies.count(Kind.UNANSWERED);
+        }
+
+        Summary withoutWarmup() {
+            return steady == null ? this : steady;
+        }
+
+        public double recordsPerSec() {
+            return records() / seconds;
+        }
+
+        public double mbPerSec() {
+            return bytes / BYTES_PER_MB / seconds;
+        }
+
+        /** Returns the rate without the wait for the last response, because that wait delays no other record. */
+        double reached() {
+            return records() / Math.max(MIN_SECONDS, seconds - Latencies.ms(service(), "p10") / 1000);
+        }
+
+        /** A short run is allowed the time that one late response and closing the producer can take. */
+        boolean reached(double rate) {
+            double plannedSeconds = records() / rate;
+            return records() / reached() <= plannedSeconds + Math.max(RATE_TOLERANCE * plannedSeconds, CLOSING_SECONDS);
+        }
+    }
+
+    /** An SLO, such as p99=50ms or throughput=9000. If the kind is null, a latency is {@link Summary#response}. */
+    record Objective(String text, Kind kind, String figure, double limit) {
+        private static final double ROUNDING_ERROR = 1e-9;
+
+        /** Returns latencies in milliseconds, or NaN if the run didn't measure the latency. */
+        double value(Summary run) {
+            return switch (figure) {
+                case "throughput" -> run.recordsPerSec();
+                case "mb" -> run.mbPerSec();
+                case "failed" -> run.failed();
+                default -> latencyMs(run);
+            };
+        }
+
+        private double latencyMs(Summary run) {
+            Histogram us = kind == null ? run.response() : run.latencies.get(kind);
+            if (us == null || us.getTotalCount() == 0) {
+                return Double.NaN;
+            } else if (run.failed() == 0 || kind == Kind.E2E || kind == Kind.COMMIT) {
+                return Latencies.ms(us, figure);
+            }
+
+            // A failed send was never acknowledged, so it ranks as slower than all the others.
+            double percentile = figure.startsWith("p") ? Double.parseDouble(figure.substring(1)) : 100;
+            double rank = percentile * (us.getTotalCount() + run.failed()) / us.getTotalCount();
+            return rank > 100 + ROUNDING_ERROR ? Double.POSITIVE_INFINITY : Latencies.ms(us, "p" + Math.min(rank, 100));
+        }
+
+        boolean atLeast() {
+            return figure.equals("throughput") || figure.equals("mb");
+        }
+
+        /** Returns an explanation if the run missed this objective. */
+        Optional<String> missed(Summary run) {
+            double value = value(run);
+            String missed = "The SLO " + text + " was missed. ";
+            if (atLeast() ? value >= limit : value <= limit) {
+                return Optional.empty();
+            } else if (Double.isNaN(value)) {
+                return Optional.of(missed + "The run didn't measure this latency.");
+            } else if (Double.isInfinite(value)) {
+                return Optional.of(missed + countOf(run.failed(), "send") + " failed.");
+            }
+            String unit = atLeast() || figure.equals("failed") ? "" : " ms";
+            return Optional.of(missed + format("The measured value was %.2f%s.", value, unit));
+        }
+    }
+
+    // ---- The engine: record contents ----
+
+    public record Contents(Generator keys, Generator values, List<Header> headers, long seed) {}
+
+    /** Supplies a record's key or value. Anything costly is computed in advance, so that it doesn't slow the run. */
+    public interface Generator {
+        Generator NONE = (index, random) -> null;
+
+        /** The YCSB benchmark uses the same exponent. */
+        double ZIPF_EXPONENT = 0.99;
+
+        byte[] generate(long index, SplittableRandom random);
+
+        static Generator zipfianKeys(int count) {
+            double[] cumulative = new double[count];
+            Arrays.setAll(cumulative, i -> Math.pow(i + 1, -ZIPF_EXPONENT));
+            Arrays.parallelPrefix(cumulative, Double::sum);
+            return (index, random) -> {
+                int found = Arrays.binarySearch(cumulative, random.nextDouble() * cumulative[count - 1]);
+                return Utils.utf8("key-" + (found < 0 ? -1 - found : found));
+            };
+        }
+    }
+
+    /** A weighted mix of size ranges. Each key is the sum of the weights up to and including its range. */
+    record Sizes(NavigableMap<Double, Range> ranges) {
+        private static final int MAX_POOL_VALUES = 65_536;
+        private static final int POOL_BYTES = 4 << 20;
+
+        /** A mix needs a larger pool to include its rare sizes. */
+        private static final int MIXED_POOL_BYTES = 64 << 20;
+
+        record Range(int minBytes, int maxBytes) {}
+
+        boolean isConstant() {
+            Range first = ranges.firstEntry().getValue();
+            return ranges.size() == 1 && first.minBytes == first.maxBytes;
+        }
+
+        /** Uses A to Z, like Apache's tool. If a value appeared twice in a batch, it would compress too well. */
+        Generator letters(long records, long seed) {
+            SplittableRandom sizes = new SplittableRandom(seed);
+            SplittableRandom letters = new SplittableRandom(seed);
+            List<byte[]> values = new ArrayList<>();
+            long freeBytes = isConstant() ? POOL_BYTES : MIXED_POOL_BYTES;
+            while (values.size() < Math.min(MAX_POOL_VALUES, records) && (freeBytes > 0 || values.size() < 2)) {
+                double weight = sizes.nextDouble() * ranges.lastKey();
+                Range range = ranges.higherEntry(weight).getValue();
+                byte[] value = new byte[range.minBytes + sizes.nextInt(range.maxBytes - range.minBytes + 1)];
+                for (int i = 0; i < value.length; i++) {
+                    value[i] = (byte) ('A' + letters.nextInt('Z' - 'A' + 1));
+                }
+                values.add(value);
+                freeBytes -= value.length;
+            }
+
+            byte[][] pool = values.toArray(byte[][]::new);
+            return (index, random) -> pool[(int) (index % pool.length)];
+        }
+    }
+
+    // ---- The engine: files ----
+
+    /**
+     * Stores the ranges of acknowledged offsets for check-delivery (see docs/reference/file-formats.md). It doesn't
+     * track which record has which offset, so a record costs little more than a comparison.
+     */
+    public static final class Ledger {
+        public static final String BEGINNING = "{\"ranges\":";
+        private static final int FORMAT_VERSION = 1;
+        private static final int MAX_CHECKPOINT_RANGES = 10_000;
+
+        private final Path file;
+        private final String topic;
+        private final Map<String, Object> header;
+        private final boolean isTransactional;
+        private final List<Part> parts = new ArrayList<>();
+
+        /** These ranges neither overlap nor adjoin. */
+        private final NavigableSet<Range> acknowledged =
+                new TreeSet<>(Comparator.<Range>comparingInt(r -> r.partition).thenComparingLong(r -> r.first));
+
+        /** If an offset is acknowledged twice, the log was truncated in between, and the first record is lost. */
+        private final List<Range> twice = new ArrayList<>();
+
+        public record End(long failed, long unresolved, long untilMs) {}
+
+        /** The topic's ID reveals whether the topic has been recreated. It is null if it is unknown. */
+        public Ledger(Path file, long runId, String topic, String topicId, Properties producer) {
+            this.file = file;
+            this.topic = topic;
+            isTransactional = producer.containsKey("transactional.id");
+            header = ordered("ranges", FORMAT_VERSION, "run", Long.toHexString(runId), "topics", List.of(topic));
+            header.putAll(ordered("acks", producer.getOrDefault("acks", "all"), "transactional", isTransactional));
+            header.putAll(ordered("topicId", topicId, "ts", Output.timestamp(Instant.now())));
+        }
+
+        public Part part() {
+            Part part = new Part();
+            parts.add(part);
+            return part;
+        }
+
+        private void collect() {
+            parts.forEach(part -> part.take().forEach(this::add));
+        }
+
+        /** Adds a range, joined with those that it overlaps or adjoins. */
+        private void add(Range range) {
+            Range near = acknowledged.floor(new Range(range.partition, range.last + 1, 0));
+            while (near != null && near.partition == range.partition && near.last >= range.first - 1) {
+                long first = Math.max(range.first, near.first);
+                long last = Math.min(range.last, near.last);
+                if (first <= last) {
+                    twice.add(new Range(range.partition, first, last));
+                }
+
+                acknowledged.remove(near);
+                range.first = Math.min(range.first, near.first);
+                range.last = Math.max(range.last, near.last);
+                near = acknowledged.floor(new Range(range.partition, range.last + 1, 0));
+            }
+            acknowledged.add(range);
+        }
+
+        /** Writes an unfinished ledger, unless that would take long or the file is a pipe. */
+        public void checkpoint() {
+            collect();
+            if ((Files.isRegularFile(file) || !Files.exists(file)) && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
+                write(Optional.empty());
+            }
+        }
+
+        public void finish(End end) {
+            collect();
+            var line = ordered("end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
+            line.putAll(ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
+            line.put("ts", Output.timestamp(Instant.now()));
+            write(Optional.of(line));
+        }
+
+        private void write(Optional<Map<String, Object>> lastLine) {
+            List<Range> all = new ArrayList<>(acknowledged);
+            all.addAll(twice);
+            replaceFile("--ledger", file, stream -> {
+                // The stream is closed separately, because a writer leaves it open if it can't flush.
+                try (stream;
+                        Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {
+                    out.write(JSON.std.asString(header) + "\n");
+                    for (Range range : all) {
+                        Map<String, Object> line = ordered("topic", topic, "partition", range.partition);
+                        line.putAll(ordered("first", range.first, "last", range.last, "count", range.count()));
+                        out.write(JSON.std.asString(line) + "\n");
+                    }
+                    if (lastLine.isPresent()) {
+                        out.write(JSON.std.asString(lastLine.get()) + "\n");
+                    }
+                }
+            });
+        }
+
+        private static long count(Collection<Range> ranges) {
+            return ranges.stream().mapToLong(Range::count).sum();
+        }
+
+        private static final class Range {
+            private final int partition;
+            private long first;
+            private long last;
+
+            Range(int partition, long first, long last) {
+                this.partition = partition;
+                this.first = first;
+                this.last = last;
+            }
+
+            long count() {
+                return last - first + 1;
+            }
+        }
+
+        /** Collects one producer's acknowledgements. In a transaction, they count only after the commit. */
+        public final class Part {
+            private final List<Range> uncommitted = new ArrayList<>();
+            private final List<Range> committed = new ArrayList<>();
+
+            /** The next offset of a partition usually continues that partition's range in this array. */
+            private Range[] open = {};
+
+            public synchronized void acknowledged(int partition, long offset) {
+                if (partition >= open.length) {
+                    open = Arrays.copyOf(open, 2 * partition + 1);
+                }
+                if (open[partition] == null || open[partition].last + 1 != offset) {
+                    open[partition] = new Range(partition, offset, offset);
+                    uncommitted.add(open[partition]);
+                }
+                open[partition].last = offset;
+            }
+
+            public synchronized void committed() {
+                committed.addAll(uncommitted);
+                uncommitted.clear();
+                Arrays.fill(open, null);
+            }
+
+            private synchronized List<Range> take() {
+                if (!isTransactional) {
+                    committed();
+                }
+                List<Range> taken = List.copyOf(committed);
+                committed.clear();
+                return taken;
+            }
+        }
+    }
+
+    /** Writes an HdrHistogram log, if it has been opened. It stops at an error, because a gap would go unnoticed. */
+    private static final class LatencyLog {
+        static final String TITLE = "[kraft-lab perf";
+
+        private Path file;
+        private PrintStream out;
+        private HistogramLogWriter writer;
+
+        void open(Path file, long startMs) {
+            this.file = file;
+            replaceFile("--hdr-log", file, stream -> {
+                out = new PrintStream(stream, false, UTF_8);
+                writer = new HistogramLogWriter(out);
+                writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");
+                writer.outputLogFormatVersion();
+                writer.outputStartTime(startMs);
+                writer.outputLegend();
+                requireWritten(out);
+            });
+        }
+
+        void append(Latencies interval, double fromSeconds, double toSeconds) {
+            if (out != null && !out.checkError()) {
+                interval.forEach((kind, us) -> {
+                    us.setTag(kind == Kind.SERVICE ? null : kind.tag);
+                    writer.outputIntervalHistogram(fromSeconds, toSeconds, us, MICROS_PER_MS);
+                });
+            }
+        }
+
+        /** Returns an explanation if the log is incomplete. */
+        Optional<String> close() {
+            try {
+                if (out != null) {
+                    out.close();
+                    requireWritten(out);
+                }
+                return Optional.empty();
+            } catch (IOException e) {
+                return Optional.of(Failures.notWritten("--hdr-log " + file, e));
+            }
+        }
+    }
+
+    /** The implementation is responsible for closing the stream. */
+    private interface FileContent {
+        void writeTo(OutputStream stream) throws IOException;
+    }
+
+    /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
+    private static void replaceFile(String option, Path file, FileContent content) {
+        Path draft = Path.of(file + ".new-" + UUID.randomUUID());
+        try {
+            if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+                content.writeTo(Files.newOutputStream(file));
+            } else {
+                // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
+                content.writeTo(Files.newOutputStream(draft));
+                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException e) {
+            draft.toFile().delete();
+            throw new Exit(FAILED, Failures.notWritten(option + " " + file, e));
+        }
+    }
+
+    private static void requireWritten(PrintStream out) throws IOException {
+        if (out.checkError()) {
+            out.close();
+            throw new IOException("the disk may be full");
+        }
+    }
+
+    /** Returns the error instead of throwing it, so that a full disk doesn't discard the run's result. */
+    private static Optional<String> tryWriting(Runnable write) {
+        try {
+            write.run();
+            return Optional.empty();
+        } catch (Exit e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    // ---- From the options to the settings. The hidden options keep older command lines working. ----
+
+    private static final int FILE_HEAD_BYTES = 100;
+
+    Settings settings(Consumer<String> warnings) throws IOException {
+        requirePositive("--num-records", numRecords);
+        refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
+        checkRateAndTimeout(throughput, connection.timeout);
+        refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
+        refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
+
+        long count = numRecords == null ? Long.MAX_VALUE : numRecords;
+        long warmup = measurement.warmupRecords;
+        refuse(warmup < 0 || warmup >= count, "--warmup-records must be less than --num-records.");
+
+        boolean isLedgerAmbiguous = measurement.ledger != null && load.topic.contains(",");
+        refuse(isLedgerAmbiguous, "--ledger supports only one topic. Specify a single topic with --topic.");
+        for (Objective slo : measurement.objectives) {
+            refuse(slo.kind == Kind.E2E && !load.e2e, "--slo " + slo.text + " needs --e2e.");
+            boolean lacksRate = slo.kind == Kind.RESPONSE && throughput < 0;
+            refuse(lacksRate, "--slo " + slo.text + " requires a fixed rate. Set one with --throughput.");
+        }
+        if (!load.producer.producerProps.isEmpty() && load.producer.commandProperties.isEmpty()) {
+            warnings.accept("--producer-props is deprecated. Use --command-property instead.");
+        }
+
+        Recording recording = measurement.toRecording();
+        Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
+        Duration length = duration == null ? Pace.FOREVER : duration;
+        Pace pace = new Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
+        return new Settings(load.toWorkload(Optional.empty(), contents), pace, recording);
+    }
+
+    Clients connect(Consumer<String> warnings) {
+        connection.commandConfig = load.configFile().orElse(connection.commandConfig);
+        Properties properties = connection.resolve(warnings).properties();
+        load.addProducerProperties(properties);
+        ClientHints.checkSpelling(properties, warnings);
+
+        Clients clients = connection.clientsFor(properties);
+        connection.announceCluster(warnings);
+        return clients;
+    }
+
+    /** find-max-rate and compare-settings have these options too. */
+    public static class LoadOptions {
         @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
-        public String topic;
+        String topic;
 
-        @HelpLayout.Group("Record contents")
+        @Option(
+                names = "--producers",
+                paramLabel = "N",
+                description = "The number of producers that share the load (default: 1).")
+        int producers = 1;
+
+        @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
+        boolean e2e;
+
+        @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
+        int consumers = 1;
+
+        @Mixin(name = "Record contents")
+        ContentOptions content = new ContentOptions();
+
+        @Mixin(name = "Producer settings")
+        ProducerOptions producer = new ProducerOptions();
+
+        @CommandLine.Spec
+        CommandLine.Model.CommandSpec spec;
+
+        /** Call this only once, because the payload file may be a pipe. */
+        public Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
+            String size = String.join("", spec.findOption("--record-size").stringValues());
+            if (size.matches("\\d{1,3}(,\\d{3})+") && !content.recordSize.isConstant()) {
+                String advice = "For a single size, omit the comma.";
+                warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
+            }
+
+            var headers =
+                    content.headers.stream().map(ContentOptions::parseHeader).toList();
+            return new Contents(content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
+        }
+
+        public Workload toWorkload(Optional<String> otherTopics, Contents contents) {
+            String topics = otherTopics.orElse(topic);
+            long transactionMs = Objects.requireNonNullElse(producer.transactionMs, DEFAULT_TRANSACTION_MS);
+            refuse(topics.matches(",*"), "--topic is empty.");
+            requirePositive("--producers", producers);
+            requirePositive("--consumers", consumers);
+            requirePositive("--transaction-duration-ms", transactionMs);
+            return new Workload(List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
+        }
+
+        public Optional<Path> configFile() {
+            return isTyped("--command-config") ? Optional.empty() : Optional.ofNullable(producer.producerConfig);
+        }
+
+        /** These properties override the file's, but not --bootstrap-server. */
+        public void addProducerProperties(Properties properties) {
+            boolean usesAlias = !producer.producerProps.isEmpty();
+            boolean usesBoth = usesAlias && !producer.commandProperties.isEmpty();
+            refuse(usesBoth, "Use --producer-props or --command-property, not both.");
+
+            var overrides = ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+            if (isTyped("--bootstrap-server")) {
+                overrides.remove("bootstrap.servers");
+            }
+            properties.putAll(overrides);
+
+            if (producer.transactionalId != null) {
+                properties.put("transactional.id", producer.transactionalId);
+            } else if (producer.transactionMs != null) {
+                properties.putIfAbsent("transactional.id", "performance-producer-" + UUID.randomUUID());
+            }
+        }
+
+        private boolean isTyped(String option) {
+            return spec.commandLine().getParseResult().hasMatchedOption(option);
+        }
+    }
+
+    static class ContentOptions {
         @Option(
                 names = "--record-size",
                 paramLabel = "BYTES",
-                converter = Sizes.class,
+                converter = SizesParser.class,
                 description = "The size of each record, such as 1000 or 16KiB. You can also specify a range (100-2000)"
                         + " or a list of SIZE:WEIGHT pairs (200:9,10KiB:1).")
-        public Sizes recordSize;
+        Sizes recordSize;
 
         @Option(
                 names = "--payload-file",
@@ -221,43 +1580,21 @@ public class PerfTest implements Callable<Integer> {
                 description = "Use randomly chosen lines from this file as record values, instead of generated data.")
         Path payloadFile;
 
-        @Option(names = "--payload-monotonic", description = "Use the numbers 0, 1, 2 and so on as record values.")
-        boolean monotonic;
-
-        @HelpLayout.Group("Producer settings")
-        @Option(
-                names = "--command-property",
-                arity = "1..*",
-                paramLabel = "NAME=VALUE",
-                description = "Set producer properties, such as acks=1. They override the properties in the"
-                        + " --command-config file.")
-        public List<String> commandProperties = List.of();
-
-        @HelpLayout.Group("Load")
-        @Option(
-                names = "--producers",
-                paramLabel = "N",
-                description = "The number of producers that share the load (default: 1).")
-        int producers = 1;
-
-        @HelpLayout.Group("Record contents")
-        @Option(
-                names = "--keys",
-                paramLabel = "N",
-                description = "Give each record a key, chosen at random from N different keys (default: no keys).")
-        int keys;
-
-        @HelpLayout.Group("Measurement")
-        @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
-        boolean e2e;
-
-        @HelpLayout.Group("Record contents")
         @Option(
                 names = "--payload-delimiter",
                 paramLabel = "REGEX",
                 description = "The regular expression that separates the values in --payload-file (default: a line "
                         + "break).")
         String delimiter = "\\r?\\n";
+
+        @Option(names = "--payload-monotonic", description = "Use the numbers 0, 1, 2 and so on as record values.")
+        boolean monotonic;
+
+        @Option(
+                names = "--keys",
+                paramLabel = "N",
+                description = "Give each record a key, chosen at random from N different keys (default: no keys).")
+        int keys;
 
         @Option(
                 names = "--key-distribution",
@@ -278,7 +1615,84 @@ public class PerfTest implements Callable<Integer> {
                 description = "The seed for random keys and values (default: 0).")
         long seed;
 
-        @HelpLayout.Group("Producer settings")
+        @Option(
+                names = "--key-choice",
+                hidden = true,
+                description = "The distribution from which --keys draws the keys.")
+        KeyChoice keyChoice = KeyChoice.UNIFORM;
+
+        @Option(
+                names = "--headers",
+                arity = "1..*",
+                hidden = true,
+                description = "Add these NAME=VALUE headers to each record.")
+        List<String> headers = List.of();
+
+        enum KeyDistribution {
+            NONE,
+            RANGE,
+            RANDOM
+        }
+
+        enum KeyChoice {
+            UNIFORM,
+            ZIPFIAN
+        }
+
+        Generator toKeys() {
+            boolean isNumeric = keyDistribution != KeyDistribution.NONE;
+            requirePositive("--record-key-range", keyRange);
+            refuse(isNumeric != (keyRange != null), "Use --key-distribution and --record-key-range together.");
+            refuse(keys < 0, "--keys must not be negative.");
+            refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
+            if (keyChoice == KeyChoice.ZIPFIAN) {
+                refuse(keys == 0, "--key-choice needs --keys.");
+                return Generator.zipfianKeys(keys);
+            }
+
+            return switch (keyDistribution) {
+                case RANGE -> (index, random) -> Utils.utf8(Long.toString(index % keyRange));
+                case RANDOM -> (index, random) -> Utils.utf8(Integer.toString(random.nextInt(keyRange)));
+                case NONE -> keys == 0 ? Generator.NONE : (index, random) -> Utils.utf8("key-" + random.nextInt(keys));
+            };
+        }
+
+        Generator toValues(long records, Consumer<String> resultLines) {
+            int sources = Collections.frequency(List.of(recordSize != null, payloadFile != null, monotonic), true);
+            refuse(sources != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
+            if (monotonic) {
+                return (index, random) -> Utils.utf8(Long.toString(index));
+            } else if (recordSize != null) {
+                return recordSize.letters(records, seed);
+            }
+
+            try {
+                byte[][] payloads = readPayloads(payloadFile, delimiter);
+                refuse(payloads.length == 0, "--payload-file " + payloadFile + " is empty.");
+                resultLines.accept("Reading payloads from: " + payloadFile.toAbsolutePath());
+                resultLines.accept("Number of records read: " + payloads.length);
+                return (index, random) -> payloads[random.nextInt(payloads.length)];
+            } catch (IOException e) {
+                throw new Exit(USAGE, "Cannot read --payload-file " + payloadFile + ": " + Failures.reason(e) + ".");
+            }
+        }
+
+        static Header parseHeader(String header) {
+            int equals = header.indexOf('=');
+            refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
+            return new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1)));
+        }
+    }
+
+    static class ProducerOptions {
+        @Option(
+                names = "--command-property",
+                arity = "1..*",
+                paramLabel = "NAME=VALUE",
+                description = "Set producer properties, such as acks=1. They override the properties in the"
+                        + " --command-config file.")
+        List<String> commandProperties = List.of();
+
         @Option(
                 names = "--transactional-id",
                 paramLabel = "ID",
@@ -304,1501 +1718,600 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "FILE",
                 description = "A deprecated alias for --command-config.")
         Path producerConfig;
+    }
 
-        // Of earlier releases.
+    static class MeasurementOptions {
         @Option(
-                names = "--key-choice",
-                hidden = true,
-                description = "The distribution from which --keys draws the keys.")
-        KeyChoice keyChoice = KeyChoice.UNIFORM;
+                names = "--slo",
+                split = ",",
+                paramLabel = "OBJECTIVE",
+                converter = ObjectiveParser.class,
+                description =
+                        "Exit with code 15 if the run misses any of these comma-separated SLOs. You can set an upper"
+                            + " limit on latency (p99=50ms, avg=10ms, max=1s), end-to-end latency (e2e-p99.9=1s) or"
+                            + " the number of failed sends (failed=0). You can also require a minimum rate in records"
+                            + " or MB per second (throughput=9000, mb=9).")
+        List<Objective> objectives = List.of();
 
         @Option(
-                names = "--headers",
-                arity = "1..*",
+                names = "--reporting-interval",
+                paramLabel = "MS",
+                description = "The time between progress lines, in milliseconds (default: 5000).")
+        long intervalMs = Recording.DEFAULT.interval.toMillis();
+
+        @Option(
+                names = "--warmup-records",
+                paramLabel = "N",
+                description =
+                        "Treat the first N records as a warm-up. These records are excluded from the latency table,"
+                                + " the --slo checks and the --hdr-log file.")
+        long warmupRecords;
+
+        @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")
+        boolean printMetrics;
+
+        @Option(
+                names = "--hdr-log",
+                paramLabel = "FILE",
+                description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
+                        + " merge-latency can read.")
+        Path hdrLog;
+
+        @Option(
+                names = "--ledger",
+                paramLabel = "FILE",
+                description =
+                        "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
+                                + " for lost records.")
+        File ledger;
+
+        // These three options are superseded by --json, --print-metrics and merge-latency.
+        @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
+        boolean csv;
+
+        @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
+        boolean explain;
+
+        @Option(
+                names = "--percentiles",
                 hidden = true,
-                description = "Add these NAME=VALUE headers to each record.")
-        List<String> headers = List.of();
+                description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
+        Path percentiles;
 
-        @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
-        int consumers = 1;
-        /** Properties of a composed script, which override all others. */
-        final Map<String, String> overrides = new LinkedHashMap<>();
-    }
-
-    enum KeyDistribution {
-        NONE,
-        RANGE,
-        RANDOM
-    }
-
-    enum KeyChoice {
-        UNIFORM,
-        ZIPFIAN
-    }
-
-    /** For composed scripts: prints no lines and emits no events. */
-    boolean quiet;
-    /** For composed scripts: gets, each {@link #SAMPLE}, the seconds since the start and how many records are late. */
-    BiConsumer<Double, Double> backlog;
-
-    private Terminal terminal = Terminal.none();
-    private Run run;
-    private List<String> csvColumns;
-    private String topicId; // of a topic that is made again, it is another; null: unknown
-
-    /** Parses as Apache's tools do: the last of two wins, and names may be abbreviated. */
-    @Spec
-    void parser(CommandLine.Model.CommandSpec spec) {
-        spec.parser().overwrittenOptionsAllowed(true).abbreviatedOptionsAllowed(true);
-    }
-
-    public static void main(String... args) {
-        System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
-    }
-
-    /** Runs the script without a process and returns the exit code. */
-    public static int run(PrintWriter out, PrintWriter err, String... args) {
-        PerfTest script = new PerfTest();
-        return script.common.run(script, out, err, args);
-    }
-
-    @Override
-    public Integer call() throws Exception {
-        terminal = Terminal.on(common.err);
-        common.out = terminal.above(common.out);
-        common.err = terminal.above(common.err);
-        try {
-            return report(measure());
-        } finally {
-            terminal.close();
-        }
-    }
-
-    /** Sends the load and emits its events. After an interrupt, it returns what was done. */
-    public Summary measure() throws Exception {
-        check();
-        common.nameCluster(properties());
-        requireTopic(properties());
-        run = new Run();
-        run.connect();
-        if (startAt != null) awaitStart();
-        Summary summary = run.measure();
-        emitSummary(summary);
-        return summary;
-    }
-
-    // ---- Produce and consume ----
-
-    /** Makes a producer; tests replace it by one of known delays. */
-    public Producer<byte[], byte[]> producer(Properties properties) {
-        return Common.create(
-                p -> new KafkaProducer<>(p, new ByteArraySerializer(), new ByteArraySerializer()), properties);
-    }
-
-    org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties producer) {
-        Properties own = (Properties) producer.clone();
-        own.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
-        own.put("enable.auto.commit", "false");
-        own.put("isolation.level", producer.containsKey("transactional.id") ? "read_committed" : "read_uncommitted");
-        return Common.create(
-                p -> new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer()), own);
-    }
-
-    /** One producer with its thread: sends each n-th record when it is due, and commits. */
-    final class Sender implements Worker {
-        final Producer<byte[], byte[]> producer;
-        /** With --e2e, the indices of what was acknowledged. */
-        private final BitSet acknowledged = new BitSet();
-
-        private final LongFunction<Tally> tallies =
-                throughput > 0 ? run.reporter.tallies(Kind.SERVICE, Kind.RESPONSE) : run.reporter.tallies(Kind.SERVICE);
-        private final LongFunction<Tally> commits = run.isTransactional ? run.reporter.tallies(Kind.COMMIT) : null;
-        private final Ledger.Part ledgerPart = run.ledger == null ? null : run.ledger.part();
-        private final SplittableRandom random;
-        private long next;
-
-        Sender(Producer<byte[], byte[]> producer, int index) {
-            this.producer = producer;
-            next = index;
-            random = new SplittableRandom(load.seed + index);
-        }
-
-        @Override
-        public void run() throws InterruptedException {
-            Schedule schedule = run.schedule;
-            long transactionMs = Objects.requireNonNullElse(load.transactionMs, 3000L);
-            long transaction = 0, end = schedule.dueWithin(schedule.nanos);
-            while (next < end) {
-                byte[] key = key(), value = value();
-                long due = schedule.due(next), now = await(due);
-                if (schedule.isOver(now)) break;
-                if (run.isTransactional && transaction == 0) {
-                    producer.beginTransaction();
-                    now = transaction = System.nanoTime();
-                }
-                Sent record = new Sent(key, value, next, throughput > 0 ? due : now, now);
-                producer.send(record, record);
-                next += load.producers;
-                if (transaction != 0 && now - transaction >= transactionMs * 1_000_000) {
-                    commit();
-                    transaction = 0;
+        Recording toRecording() throws IOException {
+            requirePositive("--reporting-interval", intervalMs);
+            if (percentiles != null) {
+                for (Kind kind : Kind.values()) {
+                    requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
                 }
             }
-            if (transaction != 0) commit();
-            producer.flush();
+            var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
+            return new Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
         }
 
-        private void commit() {
-            long began = System.nanoTime();
-            producer.commitTransaction();
-            if (ledgerPart != null) ledgerPart.committed();
-            commits.apply(next - load.producers).record(Kind.COMMIT, System.nanoTime() - began, 1);
-        }
-
-        /** A record and its callback in one object, so that recording its latency allocates nothing. */
-        final class Sent extends ProducerRecord<byte[], byte[]> implements Callback {
-            private final Tally tally;
-            private final long index, due, began;
-
-            Sent(byte[] key, byte[] value, long index, long due, long began) {
-                super(run.topics[(int) (index % run.topics.length)], null, null, key, value, withIdentity(index, due));
-                tally = tallies.apply(index);
-                this.index = index;
-                this.due = due;
-                this.began = began;
-                if (tally.first == Long.MAX_VALUE) tally.first = began;
-            }
-
-            @Override
-            public void onCompletion(RecordMetadata metadata, Exception e) {
-                long now = System.nanoTime();
-                if (e != null) {
-                    run.failed(e, this, now);
-                    return;
-                }
-                tally.acknowledged(now, began, due, value().length);
-                if (load.e2e) acknowledged.set((int) index);
-                boolean hasOffset = metadata != null && metadata.hasOffset();
-                if (ledgerPart != null && hasOffset) ledgerPart.acknowledged(metadata.partition(), metadata.offset());
-            }
-        }
-
-        /** Returns the headers; with --e2e, one says which record of which run it is and since when it waits. */
-        private List<Header> withIdentity(long index, long since) {
-            if (!load.e2e) return run.headers;
-            ByteBuffer identity =
-                    ByteBuffer.allocate(24).putLong(run.id).putLong(index).putLong(since);
-            List<Header> headers = new ArrayList<>(run.headers);
-            headers.add(new RecordHeader(IDENTITY, identity.array()));
-            return headers;
-        }
-
-        private byte[] key() {
-            if (load.keyDistribution == KeyDistribution.RANGE) return Utils.utf8("" + next % load.keyRange);
-            if (load.keyDistribution == KeyDistribution.RANDOM) return Utils.utf8("" + random.nextInt(load.keyRange));
-            if (load.keys == 0) return null;
-            if (load.keyChoice == KeyChoice.UNIFORM) return Utils.utf8("key-" + random.nextInt(load.keys));
-            int found = Arrays.binarySearch(run.zipfian, random.nextDouble() * run.zipfian[load.keys - 1]);
-            return Utils.utf8("key-" + (found < 0 ? -1 - found : found));
-        }
-
-        private byte[] value() {
-            if (load.monotonic) return Utils.utf8(Long.toString(next));
-            boolean isFromFile = load.payloadFile != null;
-            return run.values[isFromFile ? random.nextInt(run.values.length) : (int) (next % run.values.length)];
-        }
-
-        /** Waits until then, not at all if it has passed, and returns the time. */
-        private static long await(long until) throws InterruptedException {
-            while (true) {
-                if (Thread.interrupted()) throw new InterruptedException();
-                long now = System.nanoTime();
-                if (now >= until) return now;
-                LockSupport.parkNanos(until - now);
-            }
-        }
-
-        /** Closes the producer, and then counts what was due and never given to it. */
-        @Override
-        public void close() {
-            Thread.interrupted(); // an interrupted close would not wait
-            run.metrics.putAll(producer.metrics()); // it forgets them
-            producer.close(CLOSE);
-            run.ended = System.nanoTime();
-            if (throughput > 0) recordUnsent(run.schedule);
-            run.sending.countDown();
-        }
-
-        /** Records the wait so far of what was due, in a thousand steps at most, as there may be millions. */
-        private void recordUnsent(Schedule schedule) {
-            long end = schedule.dueWithin(schedule.nanos), now = System.nanoTime();
-            long step = Math.max(1, (end - next) / load.producers / 1000);
-            while (next < end) {
-                long phaseEnd = next < warmupRecords ? Math.min(warmupRecords, end) : end;
-                long n = Math.min(step, (phaseEnd - next - 1) / load.producers + 1);
-                tallies.apply(next).record(Kind.RESPONSE, now - schedule.due(next + n / 2 * load.producers), n);
-                next += n * load.producers;
-            }
+        /** If the service time goes to x.hgrm, the response time goes to x.response.hgrm. */
+        Path percentilesFile(Kind kind) {
+            String tagged = percentiles.getFileName().toString().replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
+            return kind == Kind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
         }
     }
 
-    /** A consumer of --e2e with its thread: reads back what is sent, from where its partitions ended before. */
-    final class Reader implements Worker {
-        private final org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer;
-        private final LongFunction<Tally> tallies = run.reporter.tallies(Kind.E2E);
-        private final BitSet seen = new BitSet();
-        private volatile long records, bytes, twice, last;
-
-        Reader(org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer) {
-            this.consumer = consumer;
-        }
-
-        void assign() {
-            int own = run.readers.size();
-            run.readers.add(this);
-            List<TopicPartition> all = Stream.of(run.topics)
-                    .flatMap(topic -> consumer.partitionsFor(topic).stream())
-                    .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
-                    .toList();
-            boolean isTooMany = load.consumers > Math.max(1, all.size());
-            refuse(isTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
-            IntStream partitions = IntStream.range(0, all.size()).filter(i -> i % load.consumers == own);
-            consumer.assign(partitions.mapToObj(all::get).toList());
-            consumer.seekToEnd(consumer.assignment());
-            consumer.assignment().forEach(consumer::position);
-        }
-
-        /** Reads until all that was acknowledged has come, or nothing more comes for --timeout. */
-        @Override
-        public void run() {
-            long moved = System.nanoTime();
-            while (isSending() || run.missing() > 0 && System.nanoTime() - moved < common.timeout.toNanos()) {
-                long before = records;
-                consumer.poll(Duration.ofMillis(100)).forEach(this::read);
-                if (records > before || isSending()) moved = System.nanoTime();
-            }
-        }
-
-        private boolean isSending() {
-            return run.sending.getCount() > 0;
-        }
-
-        @Override
-        public void close() {
-            consumer.close();
-        }
-
-        private synchronized void removeRead(BitSet records) {
-            records.andNot(seen);
-        }
-
-        private synchronized void read(ConsumerRecord<byte[], byte[]> record) {
-            long now = System.nanoTime();
-            Header header = record.headers().lastHeader(IDENTITY);
-            if (header == null || header.value() == null || header.value().length != 24) return;
-            ByteBuffer identity = ByteBuffer.wrap(header.value());
-            if (identity.getLong() != run.id) return;
-            int index = (int) identity.getLong();
-            if (seen.get(index)) {
-                twice++;
-                return;
-            }
-            seen.set(index);
-            tallies.apply(index).record(Kind.E2E, now - identity.getLong(), 1);
-            bytes += record.value().length;
-            records = records + 1;
-            last = now;
-        }
-    }
-
-    /** A client with a thread of its own. */
-    interface Worker extends AutoCloseable {
-        void run() throws Exception;
-    }
-
-    /** One run: connects, starts a thread for each client, and reports until they have ended. */
-    final class Run {
-        final Properties properties = properties();
-        final boolean isTransactional = properties.containsKey("transactional.id");
-        final long id = new SplittableRandom().nextLong();
-        /** Made beforehand, so that making a record takes no time. */
-        final byte[][] values = load.payloadFile == null ? letters() : entries(load.payloadFile);
-
-        final String[] topics = load.topic.split(",");
-        final double[] zipfian = zipfian();
-        final List<Header> headers = new ArrayList<>();
-
-        final Reporter reporter = new Reporter();
-        final Ledger ledger =
-                ledgerFile == null ? null : new Ledger(ledgerFile.toPath(), id, load.topic, topicId, properties);
-        final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
-        final Map<String, Long> errors = new ConcurrentSkipListMap<>();
-        final CountDownLatch sending = new CountDownLatch(load.producers);
-        volatile Schedule schedule;
-        /** When the last producer had sent and committed all and was closed: as Apache's tool counts. */
-        volatile long ended;
-
-        long collections, collectionsMs;
-        /** Which outputs are not complete, and why. */
-        final Map<String, String> notWritten = new TreeMap<>();
-
-        private final List<Sender> senders = new ArrayList<>();
-        private final List<Reader> readers = new ArrayList<>();
-        private final LongFunction<Tally> failures = reporter.tallies(Kind.FAILED, Kind.UNANSWERED);
-        private final ExecutorService threads = Executors.newCachedThreadPool();
-        private volatile boolean interrupted;
-        private volatile Throwable problem;
-
-        Run() throws IOException { // of the properties, the payload and the outputs
-            for (String header : load.headers) {
-                int equals = header.indexOf('=');
-                refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
-                headers.add(new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1))));
-            }
-        }
-
-        /** Gets what the first record would wait for: metadata, transaction coordinator, ends of partitions. */
-        void connect() {
-            try {
-                for (int k = 1; k <= load.producers; k++) {
-                    Properties own = (Properties) properties.clone();
-                    String suffix = k == 1 ? "" : "-" + k;
-                    for (String name : List.of("client.id", "transactional.id"))
-                        own.computeIfPresent(name, (n, value) -> value + suffix);
-                    Producer<byte[], byte[]> producer = producer(own);
-                    senders.add(new Sender(producer, k - 1));
-                    for (String topic : topics) producer.partitionsFor(topic);
-                    if (isTransactional) producer.initTransactions();
-                }
-                while (load.e2e && readers.size() < load.consumers) new Reader(consumer(properties)).assign();
-            } catch (RuntimeException e) { // find-max-rate goes on without them
-                senders.forEach(sender -> sender.producer.close(Duration.ZERO));
-                readers.forEach(Reader::close);
-                throw e;
-            }
-        }
-
-        Summary measure() throws Exception {
-            if (ledger != null) ledger.write(null); // fails now rather than at the end
-            // Until the threads have started, which is nobody's latency.
-            long threadStartMs = throughput > 0 ? 50 : 10;
-            long lead = startAt == null ? threadStartMs : Math.max(0, untilStart());
-            long start = System.nanoTime() + lead * 1_000_000, startMs = System.currentTimeMillis() + lead;
-            long count = Objects.requireNonNullElse(numRecords, load.e2e ? Integer.MAX_VALUE : Long.MAX_VALUE);
-            long nanos = duration == null ? Long.MAX_VALUE / 2 : duration.toNanos();
-            schedule = new Schedule(start, throughput, count, nanos);
-            reporter.begin(start, startMs);
-            countCollections(-1);
-            senders.forEach(this::start);
-            readers.forEach(this::start);
-            threads.shutdown(); // when these have ended
-            try {
-                reportIntervals();
-            } catch (InterruptedException e) {
-                stop();
-            } finally {
-                threads.shutdownNow();
-            }
-            countCollections(1);
-            reporter.report(true);
-            Summary s = reporter.summary(ended, load.e2e ? readBack() : null, interrupted);
-            Map<String, Object> end = ordered("failed", s.failed(), "unresolved", s.latencies.count(Kind.UNANSWERED));
-            // The latest time of a record is the wall clock's, which may have been set back meanwhile.
-            end.put("untilMs", Math.max(System.currentTimeMillis(), startMs + (ended - start) / 1_000_000 + 1));
-            writeLedger(threads.isTerminated() ? end : null);
-            if (problem != null) throw new ExecutionException(problem);
-            return s;
-        }
-
-        /** Starts a thread. A problem of one ends all. */
-        private void start(Worker worker) {
-            threads.execute(() -> {
-                try (worker) {
-                    worker.run();
-                } catch (InterruptedException | InterruptException e) {
-                    // Ctrl-C, or another's problem
-                } catch (Throwable e) {
-                    problem = e;
-                    threads.shutdownNow();
-                }
-            });
-        }
-
-        private void reportIntervals() throws IOException, InterruptedException {
-            long interval = TimeUnit.MILLISECONDS.toNanos(intervalMs);
-            while (!threads.awaitTermination(SAMPLE, TimeUnit.NANOSECONDS)) {
-                long now = System.nanoTime();
-                if (now > schedule.start) showProgress(now - schedule.start);
-                if (ledger != null) ledger.collect();
-                if (now - reporter.from < interval) continue;
-                reporter.report(false);
-                writeLedger(null);
-                if (!quiet && common.out.checkError()) throw new InterruptedException(); // nobody reads on
-            }
-        }
-
-        private final Silence silence = new Silence();
-
-        /** Draws the progress bar, and samples how many records were due and have no outcome or were not yet read. */
-        private void showProgress(long nanosSoFar) {
-            double seconds = nanosSoFar / 1e9;
-            double failed = errors.values().stream().mapToLong(n -> n).sum();
-            double ended = reporter.sum(tally -> tally.records.get()) + failed;
-            silence.look(ended, schedule.dueWithin(nanosSoFar), common);
-            double share = duration == null ? ended / schedule.count : (double) nanosSoFar / schedule.nanos;
-            String left = Terminal.left(ended == 0 ? 0 : share, seconds);
-            terminal.bar(share, String.format(Locale.ROOT, "%.0f records/s, %s", ended / seconds, left));
-            if (backlog == null || nanosSoFar >= schedule.nanos) return;
-            if (load.e2e) ended = Math.min(ended, sumOfReaders(reader -> reader.records) + failed);
-            backlog.accept(seconds, schedule.dueWithin(nanosSoFar) - ended);
-        }
-
-        private void writeLedger(Map<String, Object> end) throws IOException {
-            try {
-                if (ledger != null) ledger.write(end);
-                notWritten.remove("ledger"); // where there is room again
-            } catch (Exit e) {
-                notWritten.put("ledger", e.getMessage());
-            }
-        }
-
-        /** Ends all threads. What was due until now and was not sent counts as well, with its wait so far. */
-        private void stop() throws InterruptedException {
-            ended = System.nanoTime();
-            schedule = new Schedule(schedule.start, throughput, schedule.count, ended - schedule.start);
-            interrupted = true;
-            threads.shutdownNow();
-            threads.awaitTermination(CLOSE.toSeconds() + 2, TimeUnit.SECONDS);
-        }
-
-        private long sumOfReaders(ToLongFunction<Reader> figure) {
-            return readers.stream().mapToLong(figure).sum();
-        }
-
-        /** Returns how many acknowledged records no consumer has read yet. */
-        private int missing() {
-            BitSet missing = new BitSet();
-            senders.forEach(sender -> missing.or(sender.acknowledged));
-            readers.forEach(reader -> reader.removeRead(missing));
-            return missing.cardinality();
-        }
-
-        private ReadBack readBack() {
-            long last = readers.stream().mapToLong(reader -> reader.last).max().getAsLong();
-            double seconds = Math.max(last - schedule.start, 1) / 1e9;
-            long records = sumOfReaders(reader -> reader.records), twice = sumOfReaders(reader -> reader.twice);
-            double mb = sumOfReaders(reader -> reader.bytes) / 1048576.0;
-            return new ReadBack(records, records / seconds, mb / seconds, missing(), twice);
-        }
-
-        /** Counts this JVM's garbage collections. Concurrent cycles pause nothing. */
-        private void countCollections(int sign) {
-            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-                if (collector.getName().matches(".*(Cycles|Concurrent).*")) continue;
-                collections += sign * collector.getCollectionCount();
-                collectionsMs += sign * collector.getCollectionTime();
-            }
-        }
-
-        /** Records a failure. Some come on the sending thread and others do not, hence synchronized. */
-        synchronized void failed(Exception e, Sender.Sent record, long now) {
-            if (interrupted) {
-                // Given up by our own close. Without the wait so far, the longest would be missing just where the run
-                // was stopped for it.
-                record.tally.ended(now, record.began, record.due);
-                failures.apply(record.index).record(Kind.UNANSWERED, now - record.began, 1);
-                return;
-            }
-            failures.apply(record.index).record(Kind.FAILED, now - record.began, 1);
-            boolean isUnanswered = e instanceof org.apache.kafka.common.errors.TimeoutException;
-            String name = isUnanswered ? UNANSWERED : e.getClass().getSimpleName();
-            if (errors.merge(name, 1L, Long::sum) > 1 || quiet) return;
-            if (!isUnanswered) common.say("%s occurred for the first time: %s", name, e.getMessage());
-            else common.say("The first timeout occurred after a send had waited %.1f s.", (now - record.began) / 1e9);
-        }
-    }
-
-    /** Returns the producer's properties. --bootstrap-server wins over those given, these over the file's. */
-    private Properties properties() throws IOException {
-        boolean isTyped = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
-        if (!isTyped && load.producerConfig != null) common.commandConfig = load.producerConfig;
-        Properties properties = common.client();
-        List<String> pairs = load.producerProps.isEmpty() ? load.commandProperties : load.producerProps;
-        ClientHints.add(properties, pairs, common);
-        if (common.hasExplicitAddress()) {
-            properties.put("bootstrap.servers", common.bootstrapServer);
-        }
-        common.bootstrapServer = properties.getProperty("bootstrap.servers");
-        properties.putIfAbsent("client.id", "perf-producer-client");
-        if (load.transactionalId != null) properties.put("transactional.id", load.transactionalId);
-        else if (load.transactionMs != null)
-            properties.putIfAbsent("transactional.id", "performance-producer-" + UUID.randomUUID());
-        properties.putAll(load.overrides);
-        ClientHints.add(properties, List.of(), common);
-        return properties;
-    }
-
-    /** Reports up front that the topic is missing, which the producer would only say after max.block.ms. */
-    public void requireTopic(Properties producer) throws Exception {
-        int ms = (int) Math.min(common.timeout.toMillis(), 30_000);
-        common.usable(producer);
-        Properties properties = (Properties) producer.clone();
-        properties.putAll(Map.of("default.api.timeout.ms", ms, "request.timeout.ms", ms, "retries", Integer.MAX_VALUE));
-        Admin admin = Common.create(Admin::create, properties);
-        try {
-            for (String topic : load.topic.split(",")) requireTopic(admin, topic);
-        } finally {
-            admin.close(Duration.ZERO);
-        }
-    }
-
-    private void requireTopic(Admin admin, String topic) throws Exception {
-        try {
-            var topics = admin.describeTopics(List.of(topic)).allTopicNames().get();
-            topicId = topics.get(topic).topicId().toString();
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause();
-            if (cause instanceof AuthorizationException) return; // may still be allowed to write
-            refuse(cause instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
-            if (!(cause instanceof UnknownTopicOrPartitionException)) throw e;
-            if (!brokersCreateTopics(admin)) {
-                String advice = "Create it with './jbang create-topic " + topic + "'.";
-                throw new Exit(ALL_FAILED, "Topic " + topic + " does not exist. " + advice);
-            }
-            String undo = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
-            undo = "kafka-topics.sh --bootstrap-server " + common.bootstrapServer + undo + " --delete --topic " + topic;
-            common.say(
-                    "Topic %s does not exist, so the brokers will create it with their default settings. To delete it"
-                            + " later, use the tool from an Apache Kafka installation: %s",
-                    topic, undo);
-        }
-    }
-
-    private static boolean brokersCreateTopics(Admin admin) throws InterruptedException {
-        try {
-            Node any = admin.describeCluster().nodes().get().iterator().next();
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, any.idString());
-            var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
-            var setting = config.get("auto.create.topics.enable");
-            return setting == null || !"false".equals(setting.value());
-        } catch (ExecutionException notAllowed) {
-            return true;
-        }
-    }
-
-    /** Waits until all machines begin. One that is late would be missing in the load, and nothing would show it. */
-    private void awaitStart() throws InterruptedException {
-        long ms = untilStart();
-        refuse(ms < 0, "--start-at " + startAt + " passed while perf was connecting. Choose a later time.");
-        common.say("Connected. The load test will start at %s.", startAt);
-        Thread.sleep(Math.max(0, ms - 1000)); // a busy machine needs some time to wake up
-    }
-
-    private long untilStart() {
-        return Duration.between(Instant.now(), startAt).toMillis();
-    }
-
-    // ---- What is sent, and when ----
-
-    /** Record sizes: {@code 1000}, {@code 16KiB}, a range {@code 100-2000}, a weighted mix {@code 200:9,10KiB:1}. */
-    public static class Sizes implements ITypeConverter<Sizes> {
+    static class SizesParser implements ITypeConverter<Sizes> {
+        private static final int MAX_BYTES = 1 << 30;
         private static final String SIZE = "([\\w ]+)";
         private static final Pattern RANGE = Pattern.compile(SIZE + "(?:-" + SIZE + ")?(?::(\\d+(?:\\.\\d+)?))?");
-        /** Smallest and largest size, by the weights up to and including their own. */
-        private final NavigableMap<Double, int[]> ranges = new TreeMap<>();
-
-        /** Returns the same size for every record. */
-        public static Sizes of(int bytes) {
-            Sizes sizes = new Sizes();
-            sizes.ranges.put(1.0, new int[] {bytes, bytes});
-            return sizes;
-        }
 
         @Override
         public Sizes convert(String text) {
-            Sizes sizes = new Sizes();
-            double weights = 0;
+            String invalid = "'" + text + "' is not a positive size such as 1000, 16KiB, 100-2000 or 200:9,10KiB:1";
+            NavigableMap<Double, Sizes.Range> ranges = new TreeMap<>();
+            double totalWeight = 0;
             for (String part : text.replaceAll(",(?=000\\b)", "").split(",", -1)) {
                 Matcher range = RANGE.matcher(part.trim());
-                String wrong = "'" + text + "' is not a positive size such as 1000, 16KiB, 100-2000 or 200:9,10KiB:1";
-                if (!range.matches()) throw new TypeConversionException(wrong);
+                if (!range.matches()) {
+                    throw new TypeConversionException(invalid);
+                }
+
                 long from = ByteSize.parseBytes(range.group(1));
                 long to = range.group(2) == null ? from : ByteSize.parseBytes(range.group(2));
                 double weight = range.group(3) == null ? 1 : Double.parseDouble(range.group(3));
-                if (from < 1 || to < from || to > 1 << 30 || weight == 0) throw new TypeConversionException(wrong);
-                sizes.ranges.put(weights += weight, new int[] {(int) from, (int) to});
-            }
-            return sizes;
-        }
-
-        boolean isConstant() {
-            return ranges.size() == 1
-                    && ranges.firstEntry().getValue()[0] == ranges.firstEntry().getValue()[1];
-        }
-
-        int pick(SplittableRandom random) {
-            int[] range =
-                    ranges.higherEntry(random.nextDouble() * ranges.lastKey()).getValue();
-            return range[0] + random.nextInt(range[1] - range[0] + 1);
-        }
-    }
-
-    /** Makes A to Z as Apache's tool does, so many that none comes twice in a batch and compresses too well. */
-    private byte[][] letters() {
-        if (load.recordSize == null) return new byte[1][1];
-        SplittableRandom sizes = new SplittableRandom(load.seed), random = new SplittableRandom(load.seed);
-        long bytes = load.recordSize.isConstant() ? 4 << 20 : 64 << 20; // of a mix, enough for its rare sizes
-        long most = numRecords == null ? 65_536 : Math.min(65_536, numRecords);
-        List<byte[]> values = new ArrayList<>();
-        while (values.size() < most && (bytes > 0 || values.size() < 2)) {
-            byte[] value = new byte[load.recordSize.pick(sizes)];
-            for (int k = 0; k < value.length; k++) value[k] = (byte) ('A' + random.nextInt(26));
-            values.add(value);
-            bytes -= value.length;
-        }
-        return values.toArray(byte[][]::new);
-    }
-
-    /** Returns how often the keys up to each one come together, by Zipf's law with the exponent of YCSB. */
-    private double[] zipfian() {
-        double[] shares = new double[load.keyChoice == KeyChoice.ZIPFIAN ? load.keys : 0];
-        Arrays.setAll(shares, i -> Math.pow(i + 1, -0.99));
-        Arrays.parallelPrefix(shares, Double::sum);
-        return shares;
-    }
-
-    private byte[][] entries(Path file) {
-        refuse(!Files.isReadable(file), "Cannot read --payload-file " + file + ".");
-        byte[][] entries;
-        try {
-            entries = entries(file, load.delimiter);
-        } catch (IOException e) {
-            throw new Exit(USAGE, "Cannot read --payload-file " + file + ": " + e.getMessage() + ".");
-        }
-        refuse(entries.length == 0, "--payload-file " + file + " is empty.");
-        print("Reading payloads from: " + printable(file.toAbsolutePath()));
-        print("Number of records read: " + entries.length);
-        return entries;
-    }
-
-    /** What pipes had, as a shell's {@code <(...)}, which can be read once: find-max-rate needs it for each load. */
-    private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
-
-    /** Returns the parts of a text as bytes: in UTF-8, or as they are if it is in another encoding. */
-    public static byte[][] entries(Path file, String delimiter) throws IOException {
-        byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : read(file);
-        if (!Files.isRegularFile(file)) PIPES.put(file, bytes);
-        String text = new String(bytes, UTF_8);
-        if (text.startsWith("\ufffd\ufffd")) text = new String(bytes, UTF_16); // whose mark is no UTF-8
-        Charset charset = text.contains("\ufffd") ? ISO_8859_1 : UTF_8;
-        if (charset == ISO_8859_1) text = new String(bytes, charset);
-        if (text.startsWith("\ufeff")) text = text.substring(1);
-        Stream<String> parts =
-                text.isEmpty() ? Stream.of() : Pattern.compile(delimiter).splitAsStream(text);
-        return parts.map(part -> part.getBytes(charset)).toArray(byte[][]::new);
-    }
-
-    private static byte[] read(Path file) throws IOException {
-        long quarter = Runtime.getRuntime().maxMemory() / 4; // as text and as entries it takes more
-        int most = (int) Math.min(quarter, Integer.MAX_VALUE - 8);
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = Files.size(file) > most ? new byte[0] : in.readNBytes(most);
-            if (in.read() >= 0) throw new IOException("the file is larger than " + (most >> 20) + " MB");
-            return bytes;
-        }
-    }
-
-    /** When each record is due: one by one at a limited rate, where a stall is caught up with, else all at once. */
-    record Schedule(long start, double rate, long count, long nanos) {
-        long due(long i) {
-            return rate > 0 ? start + (long) (i * 1e9 / rate) : start;
-        }
-
-        /** Returns how many records are due within a time from the start. */
-        long dueWithin(long nanosSoFar) {
-            return rate > 0 ? (long) Math.min(count, Math.ceil(nanosSoFar * rate / 1e9)) : count;
-        }
-
-        /** What was due within --duration is sent even if a stall delayed it, but not for ever. */
-        boolean isOver(long now) {
-            return now - start >= (rate > 0 ? 2 * nanos : nanos);
-        }
-    }
-
-    // ---- Recording ----
-
-    /**
-     * Latencies: from send() to the acknowledgement; from when a record was due, at a limited rate; until it was read;
-     * of a transaction's commit; of sends that failed, and of those without an outcome when the run was interrupted.
-     */
-    public enum Kind {
-        SERVICE,
-        RESPONSE,
-        E2E,
-        COMMIT,
-        FAILED,
-        UNANSWERED;
-        final String tag = name().toLowerCase(Locale.ROOT);
-
-        /** Returns the event's field: {@code p999Ms}, {@code responseP999Ms}. */
-        String field(String figure) {
-            String name = figure.replace(".", "") + "Ms";
-            return this == SERVICE ? name : tag + name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
-        }
-    }
-
-    /** What one thread records, without a lock or an allocation; {@link Reporter} takes it away. */
-    public static final class Tally {
-        private final Map<Kind, SingleWriterRecorder> recorders = new EnumMap<>(Kind.class);
-        private final AtomicLong bytes = new AtomicLong(), records = new AtomicLong();
-        private volatile long first = Long.MAX_VALUE;
-
-        public Tally(Kind... kinds) {
-            for (Kind kind : kinds) recorders.put(kind, new SingleWriterRecorder(1, HIGHEST_US, 3));
-        }
-
-        void record(Kind kind, long nanos, long count) {
-            recorders.get(kind).recordValueWithCount(Math.min(Math.max(nanos, 0) / 1000, HIGHEST_US), count);
-        }
-
-        /** Records a service time and, at a limited rate, a response time. */
-        void ended(long now, long start, long due) {
-            record(Kind.SERVICE, now - start, 1);
-            if (recorders.containsKey(Kind.RESPONSE)) record(Kind.RESPONSE, now - due, 1);
-        }
-
-        public void acknowledged(long now, long start, long due, int size) {
-            ended(now, start, due);
-            bytes.lazySet(bytes.getPlain() + size); // one writer: no need of an atomic addition
-            records.lazySet(records.getPlain() + 1);
-        }
-    }
-
-    /** A histogram for each kind that was measured, in microseconds; always one for the service time. */
-    public static final class Latencies extends EnumMap<Kind, Histogram> {
-        private static final List<String> FIGURES = List.of("avg", "p50", "p95", "p99", "p99.9", "p99.99", "max");
-        private static final int WIDE_TABLE_COLUMNS = 102;
-
-        Latencies() {
-            super(Kind.class);
-            put(Kind.SERVICE, new Histogram(1, HIGHEST_US, 3));
-        }
-
-        void add(Kind kind, Histogram h) {
-            if (h.getTotalCount() == 0) return;
-            computeIfAbsent(kind, k -> new Histogram(1, HIGHEST_US, 3)).add(h);
-        }
-
-        long count(Kind kind) {
-            return containsKey(kind) ? get(kind).getTotalCount() : 0;
-        }
-
-        boolean hasValues() {
-            return size() > 1 || count(Kind.SERVICE) > 0;
-        }
-
-        /** Returns {@code avg}, {@code max} or a percentile such as {@code p99.9}, in milliseconds. */
-        public static double ms(Histogram us, String figure) {
-            if (figure.equals("avg")) return us.getMean() / 1000;
-            if (figure.equals("max")) return us.getMaxValue() / 1000.0;
-            return us.getValueAtPercentile(Double.parseDouble(figure.substring(1))) / 1000.0;
-        }
-
-        Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            forEach((kind, h) -> {
-                if (kind == Kind.UNANSWERED) return;
-                FIGURES.forEach(figure -> fields.put(kind.field(figure), ms(h, figure)));
-            });
-            return fields;
-        }
-
-        void print(Common common) {
-            boolean isNarrow = common.errorWidth() < WIDE_TABLE_COLUMNS;
-            String start = isNarrow ? "%-11s %8s%s" : "%-14s %10s%s";
-            String cell = isNarrow ? " %7" : " %10";
-
-            Stream<String> names = FIGURES.stream().map(f -> String.format(Locale.ROOT, cell + "s", f));
-            common.say(start, "latency, ms", "count", names.collect(joining()));
-            forEach((kind, h) -> {
-                Stream<String> figures = FIGURES.stream().map(f -> String.format(Locale.ROOT, cell + ".2f", ms(h, f)));
-                common.say(start, kind.tag, h.getTotalCount(), figures.collect(joining()));
-            });
-        }
-    }
-
-    // ---- What was acknowledged ----
-
-    /**
-     * The ledger that check-delivery reads (docs/reference/file-formats.md): for each partition, the ranges of
-     * acknowledged offsets. It does not know which record is at which offset, and so costs a record little more than a
-     * comparison.
-     */
-    public static final class Ledger {
-        public static final String BEGINNING = "{\"ranges\":";
-        private static final int MOST_DURING_RUN = 10_000;
-        private final Path file;
-        private final String topic, head;
-        private final boolean transactional;
-        private final List<Part> parts = new ArrayList<>();
-        /** Ranges that neither overlap nor adjoin. */
-        private final NavigableSet<Range> acknowledged =
-                new TreeSet<>(Comparator.<Range>comparingInt(r -> r.partition).thenComparingLong(r -> r.first));
-        /** Acknowledged once more: the log was truncated in between, and what was acknowledged first is lost. */
-        private final List<Range> twice = new ArrayList<>();
-
-        public Ledger(Path file, long run, String topic, String topicId, Properties producer) throws IOException {
-            this.file = file;
-            this.topic = topic;
-            transactional = producer.containsKey("transactional.id");
-            Map<String, Object> fields = ordered("ranges", 1, "run", Long.toHexString(run), "topics", List.of(topic));
-            fields.putAll(ordered("acks", producer.getOrDefault("acks", "all"), "transactional", transactional));
-            fields.putAll(ordered("topicId", topicId, "ts", timestamp()));
-            head = JSON.std.asString(fields) + "\n";
-        }
-
-        public Part part() {
-            Part part = new Part();
-            parts.add(part);
-            return part;
-        }
-
-        /** Takes from the producers what was acknowledged since the last time. */
-        void collect() {
-            parts.forEach(part -> part.take().forEach(this::add));
-        }
-
-        /** Adds a range, joined with those that it overlaps or adjoins. */
-        private void add(Range range) {
-            Range near = acknowledged.floor(new Range(range.partition, range.last + 1, 0));
-            while (near != null && near.partition == range.partition && near.last >= range.first - 1) {
-                long first = Math.max(range.first, near.first), last = Math.min(range.last, near.last);
-                if (first <= last) twice.add(new Range(range.partition, first, last));
-                acknowledged.remove(near);
-                range.first = Math.min(range.first, near.first);
-                range.last = Math.max(range.last, near.last);
-                near = acknowledged.floor(new Range(range.partition, range.last + 1, 0));
-            }
-            acknowledged.add(range);
-        }
-
-        /** Writes the ledger. While the run goes on, {@code end} is null: then not to a pipe, nor if it takes long. */
-        public void write(Map<String, Object> end) throws IOException {
-            collect();
-            boolean isFile = Files.isRegularFile(file) || !Files.exists(file);
-            if (end == null && (!isFile || acknowledged.size() > MOST_DURING_RUN)) return;
-            List<Range> all = new ArrayList<>(acknowledged);
-            all.addAll(twice);
-            replace("--ledger", file, fresh -> writeTo(fresh, all, end));
-        }
-
-        private void writeTo(Path fresh, List<Range> all, Map<String, Object> end) throws IOException {
-            try (OutputStream file = Files.newOutputStream(fresh); // which a writer leaves open if it cannot flush
-                    Writer out = new BufferedWriter(new OutputStreamWriter(file, UTF_8))) {
-                out.write(head);
-                for (Range range : all) {
-                    Map<String, Object> line = ordered("topic", topic, "partition", range.partition);
-                    line.putAll(ordered("first", range.first, "last", range.last, "count", range.count()));
-                    out.write(JSON.std.asString(line) + "\n");
+                if (from < 1 || to < from || to > MAX_BYTES || weight == 0) {
+                    throw new TypeConversionException(invalid);
                 }
-                if (end == null) return;
-                Map<String, Object> last = ordered("end", true, "acknowledged", count(all), "twice", count(twice));
-                last.putAll(end);
-                last.put("ts", timestamp());
-                out.write(JSON.std.asString(last) + "\n");
+                totalWeight += weight;
+                ranges.put(totalWeight, new Sizes.Range((int) from, (int) to));
             }
-        }
-
-        private static long count(List<Range> ranges) {
-            return ranges.stream().mapToLong(Range::count).sum();
-        }
-
-        /** Offsets in a row. */
-        private static final class Range {
-            private final int partition;
-            private long first, last;
-
-            Range(int partition, long first, long last) {
-                this.partition = partition;
-                this.first = first;
-                this.last = last;
-            }
-
-            long count() {
-                return last - first + 1;
-            }
-        }
-
-        /** The acknowledgements of one producer. In a transaction nothing is acknowledged before the commit. */
-        public final class Part {
-            private final List<Range> uncommitted = new ArrayList<>(), committed = new ArrayList<>();
-            /** By partition, the range that the next offset mostly continues. */
-            private Range[] open = {};
-
-            public synchronized void acknowledged(int partition, long offset) {
-                if (partition >= open.length) open = Arrays.copyOf(open, 2 * partition + 1);
-                if (open[partition] == null || open[partition].last + 1 != offset) {
-                    open[partition] = new Range(partition, offset, offset);
-                    uncommitted.add(open[partition]);
-                }
-                open[partition].last = offset;
-            }
-
-            public synchronized void committed() {
-                committed.addAll(uncommitted);
-                uncommitted.clear();
-                Arrays.fill(open, null);
-            }
-
-            private synchronized List<Range> take() {
-                if (!transactional) committed();
-                List<Range> taken = List.copyOf(committed);
-                committed.clear();
-                return taken;
-            }
+            return new Sizes(ranges);
         }
     }
 
-    // ---- Results ----
+    static class ObjectiveParser implements ITypeConverter<Objective> {
+        private static final Map<String, Double> MILLIS_PER_UNIT = Map.of("us", 1e-3, "ms", 1.0, "s", 1e3);
+        private static final String NUMBER = "(\\d+(?:\\.\\d+)?)";
+        private static final Pattern RATE = Pattern.compile("(throughput|mb|failed)=" + NUMBER);
+        private static final Pattern LATENCY = Pattern.compile(
+                "(?:(service|response|e2e|commit)-)?(avg|max|p\\d\\d?(?:\\.\\d+)?)=" + NUMBER + "(us|ms|s)");
 
-    /** What the threads of a run record, reported by interval and summed up at the end. */
-    final class Reporter {
-        private final List<Tally> warmup = new ArrayList<>(), steady = new ArrayList<>();
-        private final Latencies all = new Latencies(), ofSteady = new Latencies();
-        private PrintStream file;
-        private HistogramLogWriter log;
-        /** When the run and the interval began, and how many bytes were acknowledged by then. */
-        private long start, from, bytesBefore;
-
-        private boolean isSteady;
-
-        /** Returns what a thread records into: at first the warm-up's, then that of the rest. */
-        LongFunction<Tally> tallies(Kind... kinds) {
-            Tally ofWarmup = new Tally(kinds), ofRest = new Tally(kinds);
-            warmup.add(ofWarmup);
-            steady.add(ofRest);
-            return index -> index < warmupRecords ? ofWarmup : ofRest;
-        }
-
-        long sum(ToLongFunction<Tally> figure) {
-            var all = Stream.of(warmup, steady).flatMap(List::stream);
-            return all.mapToLong(figure).sum();
-        }
-
-        /** Takes what was recorded since the last time. */
-        private static Latencies take(List<Tally> tallies) {
-            Latencies taken = new Latencies();
-            for (Tally tally : tallies)
-                tally.recorders.forEach((kind, recorder) -> taken.add(kind, recorder.getIntervalHistogram()));
-            return taken;
-        }
-
-        void begin(long start, long startMs) throws IOException {
-            this.start = from = start;
-            String then = " records. Steady state results will print after the complete test summary.";
-            if (warmupRecords > 0) print("Warmup first " + warmupRecords + then);
-            if (hdrLog != null) replace("--hdr-log", hdrLog, fresh -> beginLog(fresh, startMs));
-        }
-
-        private void beginLog(Path fresh, long startMs) throws IOException {
-            // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
-            file = new PrintStream(Files.newOutputStream(fresh), false, UTF_8);
-            log = new HistogramLogWriter(file);
-            log.outputComment("[kraft-lab perf: values in microseconds, Interval_Max in milliseconds]");
-            log.outputLogFormatVersion();
-            log.outputStartTime(startMs);
-            log.outputLegend();
-            if (file.checkError()) throw notLogged();
-        }
-
-        /** Reports what was recorded since the last time. */
-        void report(boolean isLast) {
-            long to = System.nanoTime(), bytes = sum(tally -> tally.bytes.get());
-            Latencies now = take(steady), cold = take(warmup);
-            if (file != null) log(now, (from - start) / 1e9, (to - start) / 1e9);
-            if (file != null && isLast) file.close();
-            now.forEach(ofSteady::add);
-            cold.forEach(now::add);
-            now.forEach(all::add);
-            if (isLast && !now.hasValues()) return;
-            Summary interval = new Summary((to - from) / 1e9, bytes - bytesBefore, now, null, false, null);
-            from = to;
-            bytesBefore = bytes;
-            boolean isSteadyNow = ofSteady.hasValues() && !cold.hasValues();
-            Map<String, Object> fields = interval.fields();
-            if (warmupRecords > 0) fields.put("steady", isSteadyNow);
-            emit("perf-window", fields);
-            if (isLast) return; // no line for the rest, as with Apache's
-            if (warmupRecords > 0 && isSteadyNow && !isSteady) print("In steady state.");
-            isSteady |= isSteadyNow;
-            print(interval.intervalLine());
-        }
-
-        /** Writes an interval's histograms, without the warm-up's. */
-        private void log(Latencies interval, double begin, double end) {
-            interval.forEach((kind, h) -> {
-                h.setTag(kind == Kind.SERVICE ? null : kind.tag);
-                log.outputIntervalHistogram(begin, end, h, 1000);
-            });
-            if (file.checkError()) run.notWritten.put("log", Common.notWritten("--hdr-log " + hdrLog, notLogged()));
-        }
-
-        /** Ends the log, without what follows: a gap would be seen by nobody. */
-        private IOException notLogged() {
-            file.close();
-            file = null;
-            return new IOException("the disk may be full");
-        }
-
-        Summary summary(long end, ReadBack read, boolean interrupted) {
-            Summary rest = null;
-            if (warmupRecords > 0) {
-                LongStream first = steady.stream().mapToLong(tally -> tally.first);
-                LongStream bytes = steady.stream().mapToLong(tally -> tally.bytes.get());
-                double seconds = Math.max(0, end - first.min().getAsLong()) / 1e9; // 0 without a record
-                rest = new Summary(seconds, bytes.sum(), ofSteady, null, interrupted, null);
-            }
-            return new Summary((end - start) / 1e9, sum(tally -> tally.bytes.get()), all, read, interrupted, rest);
-        }
-    }
-
-    /** Notices when records wait and none had an outcome for five seconds. */
-    public static final class Silence {
-        private double ended = -1; // the first look begins the wait
-        public long since;
-
-        public void look(double endedNow, double due, Common common) {
-            long now = System.nanoTime();
-            if (endedNow > ended || due <= endedNow) since = now;
-            ended = endedNow;
-            if (now - since < 5_000_000_000L) return;
-            since = now + TimeUnit.DAYS.toNanos(1000); // said, until an outcome comes
-            ClientHints.explainSilence(common);
-        }
-    }
-
-    /** What --e2e has read, and how much that was acknowledged it has not read within --timeout. */
-    record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
-
-    /** A run, its steady state or an interval; {@code read}, or {@code steady}, without its warm-up, may be null. */
-    public record Summary(
-            double seconds, long bytes, Latencies latencies, ReadBack read, boolean interrupted, Summary steady) {
-        public Summary {
-            seconds = Math.max(seconds, 1e-9);
-        }
-
-        Histogram service() {
-            return latencies.get(Kind.SERVICE);
-        }
-
-        /** From when a record was due; at unlimited throughput, when each is due at once, from {@code send()}. */
-        public Histogram response() {
-            return latencies.getOrDefault(Kind.RESPONSE, service());
-        }
-
-        public long failed() {
-            return latencies.count(Kind.FAILED);
-        }
-
-        public long records() {
-            return service().getTotalCount() - latencies.count(Kind.UNANSWERED);
-        }
-
-        /** Returns what objectives and plots are of: the run without its warm-up, if it has one. */
-        Summary judged() {
-            return steady == null ? this : steady;
-        }
-
-        public double recordsPerSec() {
-            return records() / seconds;
-        }
-
-        public double mbPerSec() {
-            return bytes / 1048576.0 / seconds;
-        }
-
-        /** Returns records per second. A late answer that delays no other record is no lack of speed. */
-        double reached() {
-            return records() / Math.max(1e-9, seconds - Latencies.ms(service(), "p10") / 1000);
-        }
-
-        /** Allows 2 %, or, in a short run, the fifth of a second that one late answer and the closing may take. */
-        boolean reached(double rate) {
-            double wanted = records() / rate;
-            return records() / reached() <= Math.max(1.02 * wanted, wanted + 0.2);
-        }
-
-        public Map<String, Object> fields() {
-            Map<String, Object> fields = ordered("records", records(), "recordsPerSec", recordsPerSec());
-            fields.putAll(ordered("mbPerSec", mbPerSec(), "failed", failed()));
-            fields.putAll(latencies.fields());
-            if (latencies.containsKey(Kind.COMMIT)) fields.put("commits", latencies.count(Kind.COMMIT));
-            if (latencies.containsKey(Kind.UNANSWERED)) fields.put("outstanding", latencies.count(Kind.UNANSWERED));
-            if (read == null) return fields;
-            fields.putAll(ordered("read", read.records, "readPerSec", read.perSec, "readMbPerSec", read.mbPerSec));
-            fields.putAll(ordered("missing", read.missing, "readTwice", read.twice));
-            return fields;
-        }
-
-        /** Returns the line that kafka-producer-perf-test prints at the end. */
-        public String line(String state) {
-            return format("%d" + state + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
-                    + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.");
-        }
-
-        /** Returns the line that kafka-producer-perf-test prints for an interval. */
-        String intervalLine() {
-            return format("%d records sent, %.1f records/sec (%.2f MB/sec), %.1f ms avg latency, %.1f ms max latency.");
-        }
-
-        private String format(String line) {
-            List<Object> figures = new ArrayList<>(List.of(records(), recordsPerSec(), mbPerSec()));
-            for (String figure : List.of("avg", "max", "p50", "p95", "p99", "p99.9"))
-                figures.add(Latencies.ms(service(), figure));
-            return String.format(Locale.ROOT, line, figures.toArray());
-        }
-    }
-
-    /**
-     * What a run should keep to: {@code p99=50ms} of the response time (at unlimited throughput the service time),
-     * {@code e2e-p99.9=1s}, {@code throughput=9000}.
-     */
-    record Objective(String text, Kind kind, String figure, double limit) {
-        static class Reader implements ITypeConverter<Objective> {
-            private static final String NUMBER = "(\\d+(?:\\.\\d+)?)";
-            private static final Pattern RATE = Pattern.compile("(throughput|mb|failed)=" + NUMBER);
-            private static final Pattern LATENCY = Pattern.compile(
-                    "(?:(service|response|e2e|commit)-)?(avg|max|p\\d\\d?(?:\\.\\d+)?)=" + NUMBER + "(us|ms|s)");
-
-            @Override
-            public Objective convert(String given) {
-                String text = given.trim();
-                Matcher rate = RATE.matcher(text), latency = LATENCY.matcher(text);
-                if (rate.matches()) return new Objective(text, null, rate.group(1), Double.parseDouble(rate.group(2)));
-                String wrong = "' is not an objective such as p99=50ms, e2e-max=1s or throughput=9000";
-                if (!latency.matches()) throw new TypeConversionException("'" + given + wrong);
-                String name = latency.group(1);
-                Kind kind = name == null ? null : Kind.valueOf(name.toUpperCase(Locale.ROOT));
-                double unit = Map.of("us", 1e-3, "ms", 1.0, "s", 1e3).get(latency.group(4));
-                return new Objective(text, kind, latency.group(2), Double.parseDouble(latency.group(3)) * unit);
-            }
-        }
-
-        /** Returns milliseconds, or what else is compared; NaN if there is no such latency. */
-        double value(Summary s) {
-            return switch (figure) {
-                case "throughput" -> s.recordsPerSec();
-                case "mb" -> s.mbPerSec();
-                case "failed" -> s.failed();
-                default -> latency(s);
-            };
-        }
-
-        private double latency(Summary s) {
-            Histogram h = kind == null ? s.response() : s.latencies.get(kind);
-            if (h == null || h.getTotalCount() == 0) return Double.NaN;
-            if (s.failed() == 0 || kind == Kind.E2E || kind == Kind.COMMIT) return Latencies.ms(h, figure);
-            // Sends that failed had no answer in time: they are the slowest of all sends.
-            double percent = figure.startsWith("p") ? Double.parseDouble(figure.substring(1)) : 100;
-            double percentOfAnswered = percent * (h.getTotalCount() + s.failed()) / h.getTotalCount();
-            if (percentOfAnswered > 100 + 1e-9) return Double.POSITIVE_INFINITY;
-            return Latencies.ms(h, "p" + Math.min(percentOfAnswered, 100));
-        }
-
-        boolean atLeast() {
-            return figure.equals("throughput") || figure.equals("mb");
-        }
-
-        /** Returns how it was missed; null if it was kept. */
-        String missed(Summary s) {
-            double value = value(s);
-            if (atLeast() ? value >= limit : value <= limit) return null;
-            String unit = atLeast() || figure.equals("failed") ? "." : " ms.";
-            String reason = String.format(Locale.ROOT, "The measured value was %.2f%s", value, unit);
-            if (Double.isNaN(value)) reason = "The run didn't measure this latency.";
-            if (Double.isInfinite(value)) reason = countOf(s.failed(), "send") + " failed.";
-            return "The SLO " + text + " was missed. " + reason;
-        }
-    }
-
-    // ---- Options ----
-
-    private void check() throws IOException {
-        requirePositive("--num-records", numRecords);
-        requirePositive("--timeout", common.timeout.toMillis());
-        requirePositive("--producers", load.producers);
-        requirePositive("--consumers", load.consumers);
-        requirePositive("--record-key-range", load.keyRange);
-        requirePositive("--reporting-interval", intervalMs);
-        requirePositive("--transaction-duration-ms", load.transactionMs);
-        refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
-        refuse(throughput == 0, "--throughput can't be 0. Specify a rate in records per second, or -1 for no limit.");
-        long most = numRecords == null ? Long.MAX_VALUE : numRecords, warmup = warmupRecords;
-        refuse(warmup < 0 || warmup >= most, "--warmup-records must be less than --num-records.");
-        int payloads =
-                Collections.frequency(List.of(load.recordSize != null, load.payloadFile != null, load.monotonic), true);
-        refuse(payloads != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
-        checkKeys();
-        String size = String.join("", common.spec.findOption("--record-size").stringValues());
-        String mix = "--record-size " + size + " is read as a list of sizes. For a single size, omit the comma.";
-        if (size.matches("\\d{1,3}(,\\d{3})+") && !load.recordSize.isConstant()) common.sayOnce(mix);
-        refuse(load.topic.matches(",*"), "--topic is empty.");
-        refuse(csv && common.json, "--json and --csv both print to stdout. Use only one of them.");
-        refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
-        refuse(
-                ledgerFile != null && load.topic.contains(","),
-                "--ledger supports only one topic. Specify a single topic with --topic.");
-        for (Objective o : objectives) {
-            refuse(o.kind == Kind.E2E && !load.e2e, "--slo " + o.text + " needs --e2e.");
-            refuse(
-                    o.kind == Kind.RESPONSE && throughput < 0,
-                    "--slo " + o.text + " requires a fixed rate. Set one with --throughput.");
-        }
-        boolean hasOld = !load.producerProps.isEmpty();
-        refuse(hasOld && !load.commandProperties.isEmpty(), "Use --producer-props or --command-property, not both.");
-        if (hasOld && !quiet) common.say("--producer-props is deprecated. Use --command-property instead.");
-        if (hdrLog != null) requireReplaceable(hdrLog, "#[kraft-lab perf", "--hdr-log");
-        if (ledgerFile != null) requireReplaceable(ledgerFile.toPath(), Ledger.BEGINNING, "--ledger");
-        if (percentiles == null) return;
-        for (Kind kind : Kind.values()) requireReplaceable(percentilesOf(kind), "       Value", "--percentiles");
-    }
-
-    private void checkKeys() {
-        boolean isByRange = load.keyDistribution != KeyDistribution.NONE;
-        refuse(isByRange != (load.keyRange != null), "Use --key-distribution and --record-key-range together.");
-        refuse(load.keys < 0, "--keys must not be negative.");
-        refuse(isByRange && load.keys > 0, "Use --keys or --key-distribution, not both.");
-        refuse(load.keyChoice == KeyChoice.ZIPFIAN && load.keys == 0, "--key-choice needs --keys.");
-    }
-
-    /** Reads 14:05, 14:05:30 or 2026-11-23T14:05:00Z. */
-    static class StartTime implements ITypeConverter<Instant> {
         @Override
-        public Instant convert(String text) {
-            try {
-                if (text.contains("T")) return OffsetDateTime.parse(text).toInstant();
-                return ZonedDateTime.of(LocalDate.now(), LocalTime.parse(text), ZoneId.systemDefault())
-                        .toInstant();
-            } catch (DateTimeParseException e) {
-                throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
+        public Objective convert(String given) {
+            String text = given.trim();
+            Matcher rate = RATE.matcher(text);
+            Matcher latency = LATENCY.matcher(text);
+            if (rate.matches()) {
+                return new Objective(text, null, rate.group(1), Double.parseDouble(rate.group(2)));
+            } else if (!latency.matches()) {
+                throw new TypeConversionException(
+                        "'" + given + "' is not an objective such as p99=50ms, e2e-max=1s or throughput=9000");
+            }
+
+            String name = latency.group(1);
+            Kind kind = name == null ? null : Kind.valueOf(name.toUpperCase(Locale.ROOT));
+            double limitMs = Double.parseDouble(latency.group(3)) * MILLIS_PER_UNIT.get(latency.group(4));
+            return new Objective(text, kind, latency.group(2), limitMs);
+        }
+    }
+
+    private static Instant parseStartTime(String text) {
+        try {
+            return text.contains("T")
+                    ? OffsetDateTime.parse(text).toInstant()
+                    : ZonedDateTime.now().with(LocalTime.parse(text)).toInstant();
+        } catch (DateTimeException e) {
+            throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
+        }
+    }
+
+    /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
+    public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
+        // The text and its parts need several times as much memory as the file.
+        int maxBytes = (int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE - Long.BYTES);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(Files.size(file) > maxBytes ? 0 : maxBytes);
+            if (in.read() >= 0) {
+                throw new IOException("the file is larger than " + (int) (maxBytes / BYTES_PER_MB) + " MB");
+            }
+
+            Optional<String> unicode = InputParser.decodeUnicode(bytes);
+            Charset charset = unicode.isPresent() ? UTF_8 : ISO_8859_1;
+            String text = unicode.orElseGet(() -> new String(bytes, charset));
+            Stream<String> parts =
+                    text.isEmpty() ? Stream.of() : Pattern.compile(delimiter).splitAsStream(text);
+            return parts.map(part -> part.getBytes(charset)).toArray(byte[][]::new);
+        }
+    }
+
+    /** A file of another kind belongs to someone else, or its name was mistyped. Pipes and devices aren't read. */
+    public static void requireReplaceable(Path file, String beginning, String option) throws IOException {
+        String advice = " Choose another file with " + option + ".";
+        boolean hasParent = Files.isDirectory(file.toAbsolutePath().resolveSibling("."));
+        refuse(Files.isDirectory(file), file + " is a directory." + advice);
+        refuse(!hasParent, "The parent directory of " + file + " doesn't exist." + advice);
+
+        if (Files.isRegularFile(file) && Files.size(file) > 0) {
+            try (InputStream in = Files.newInputStream(file)) {
+                String head = new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
+                boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
+                refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
             }
         }
+    }
+
+    public static void checkRateAndTimeout(double throughput, Duration timeout) {
+        refuse(throughput == 0, "--throughput can't be 0. Specify a rate in records per second, or -1 for no limit.");
+        requirePositive("--timeout", timeout.toMillis());
     }
 
     private static void requirePositive(String option, Number value) {
         refuse(value != null && value.longValue() <= 0, option + " must be greater than zero.");
     }
 
-    private static void refuse(boolean wrong, String sentence) {
-        if (wrong) throw new Exit(USAGE, sentence);
-    }
-
-    /** Refuses to replace a file of another kind: it is somebody else's, or the name is a typing error. */
-    public static void requireReplaceable(Path file, String beginning, String option) throws IOException {
-        String advice = " Choose another file with " + option + ".";
-        refuse(Files.isDirectory(file), file + " is a directory." + advice);
-        refuse(
-                !Files.isDirectory(file.toAbsolutePath().getParent()),
-                "The parent directory of " + file + " doesn't exist." + advice);
-        if (!Files.isRegularFile(file) || Files.size(file) == 0) return; // a new one, a pipe or a device
-        try (InputStream in = Files.newInputStream(file)) {
-            String head = new String(in.readNBytes(100), UTF_8);
-            boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
-            refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
+    private static void refuse(boolean isInvalid, String message) {
+        if (isInvalid) {
+            throw new Exit(USAGE, message);
         }
     }
 
-    /** Writes a file, under a name. */
-    private interface Content {
-        void writeTo(Path file) throws IOException;
-    }
+    // ---- The output ----
 
-    /** Writes a file beside the old one and then puts it in its place: a full disk leaves the old one whole. */
-    private static void replace(String option, Path file, Content content) throws IOException {
-        // And neither a pipe nor a device, nor a link, which the user has named.
-        boolean isFile = !Files.exists(file, NOFOLLOW_LINKS) || Files.isRegularFile(file, NOFOLLOW_LINKS);
-        Path fresh = isFile ? Path.of(file + ".new-" + UUID.randomUUID()) : file;
-        try {
-            content.writeTo(fresh);
-            if (isFile) Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            if (isFile) Files.deleteIfExists(fresh);
-            throw new Exit(FAILED, Common.notWritten(option + " " + file, e));
+    /** Gives the warnings that matter even if a run is only one step of a longer job. */
+    public static class Warnings implements Listener {
+        final Clients clients;
+        final Consumer<String> messages;
+        private final String configOption;
+
+        /** The file of client properties is null if there is none. */
+        public Warnings(Clients clients, Path commandConfig, Consumer<String> messages) {
+            this.clients = clients;
+            this.messages = messages;
+            configOption =
+                    commandConfig == null ? "" : " --command-config " + Invocation.quote(commandConfig.toString());
+        }
+
+        @Override
+        public void onMissingTopic(String topic) {
+            messages.accept("Topic " + topic + " does not exist, so the brokers will create it with their default"
+                    + " settings. To delete it later, use the tool from an Apache Kafka installation: kafka-topics.sh"
+                    + " --bootstrap-server " + clients.addresses() + configOption + " --delete --topic " + topic);
+        }
+
+        /** The search for the cause has its own thread, because it would delay the intervals. */
+        @Override
+        public void onSilence() {
+            String notice = "Records aren't being acknowledged. ";
+            new Thread(() -> messages.accept(notice + ClientHints.explainSilence(clients))).start();
         }
     }
 
-    // ---- Output ----
+    /** Also reports errors, and turns the intervals and the result into events. */
+    public abstract static class Events extends Warnings {
+        final boolean hasWarmup;
 
-    private int report(Summary s) {
-        print(s.line(""));
-        if (s.steady != null) print(s.steady.line(" steady state"));
-        if (printMetrics) printMetrics(common.json || csv ? common.err : common.out, run.metrics);
-        if (explain) printMetrics(common.err, run.metrics);
-        if (percentiles != null) s.latencies.forEach(this::writePercentiles);
-        sayHowSendsEnded(s);
-        if (s.steady != null) {
-            common.say(
-                    "The figures below and the SLO checks exclude the warm-up of %s.",
-                    countOf(warmupRecords, "record"));
+        protected Events(Clients clients, Path commandConfig, Pace pace, Consumer<String> messages) {
+            super(clients, commandConfig, messages);
+            hasWarmup = pace.warmup > 0;
         }
-        s.judged().latencies.print(common);
-        sayWhatTheClientAdds(s);
-        run.notWritten.values().forEach(common::say);
-        List<String> missed = missedObjectives(s.judged());
-        missed.forEach(common::say);
-        return exitCode(s, missed);
-    }
 
-    private void emitSummary(Summary summary) {
-        Map<String, Object> fields = summary.fields();
-        fields.putAll(ordered("collections", run.collections, "collectionsMs", run.collectionsMs));
-        emit("perf-summary", fields);
-        if (summary.steady != null) {
-            fields = summary.steady.fields();
-            fields.put("steady", true);
-            emit("perf-summary", fields);
+        protected abstract void emit(String type, Map<String, Object> fields);
+
+        @Override
+        public void onNewError(Exception error, Duration waited) {
+            if (error instanceof TimeoutException) {
+                double seconds = waited.toMillis() / 1e3;
+                messages.accept(format("The first timeout occurred after a send had waited %.1f s.", seconds));
+            } else {
+                String type = error.getClass().getSimpleName();
+                messages.accept(type + " occurred for the first time: " + error.getMessage());
+            }
+        }
+
+        @Override
+        public void onInterval(Interval interval) throws InterruptedException {
+            onRemainder(interval);
+        }
+
+        @Override
+        public void onRemainder(Interval interval) {
+            Map<String, Object> fields = Formats.fields(interval.summary);
+            if (hasWarmup) {
+                fields.put("steady", interval.isSteady);
+            }
+            emit("perf-window", fields);
+        }
+
+        @Override
+        public void onEnd(Result result) {
+            Map<String, Object> whole = Formats.fields(result.summary);
+            whole.putAll(ordered("collections", result.pauses.count, "collectionsMs", result.pauses.ms));
+            emit("perf-summary", whole);
+
+            if (hasWarmup) {
+                Map<String, Object> steady = Formats.fields(result.summary.steady);
+                steady.put("steady", true);
+                emit("perf-summary", steady);
+            }
         }
     }
 
-    /** Returns how many sends failed with which exception. */
-    String errors() {
-        return run.errors.entrySet().stream()
-                .map(error -> error.getValue() + " with " + error.getKey())
-                .collect(joining(", "));
+    /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
+    private final class Report extends Events implements AutoCloseable {
+        private static final double NOTABLE_GC_PERCENT = 1;
+        private static final int PERCENTILE_TICKS = 5;
+
+        private final Terminal terminal = Terminal.on(output.err);
+        private final OptionalInt columns = Terminal.columns(output.out);
+        private final List<String> csvColumns = new ArrayList<>();
+        private boolean isWarmingUp = hasWarmup;
+
+        Report(Clients clients, Settings settings) {
+            super(clients, connection.commandConfig, settings.pace, output::say);
+            output.out = terminal.above(output.out);
+            output.err = terminal.above(output.err);
+        }
+
+        @Override
+        public void onWaiting(Instant start) {
+            output.say("Connected. The load test will start at %s.", start);
+        }
+
+        @Override
+        public void onStart() {
+            if (hasWarmup) {
+                print("Warmup first " + measurement.warmupRecords
+                        + " records. Steady state results will print after the complete test summary.");
+            }
+        }
+
+        @Override
+        public void onProgress(Progress progress) {
+            if (terminal.isOn()) {
+                String left = Terminal.left(progress.finished == 0 ? 0 : progress.share, progress.seconds);
+                terminal.bar(progress.share, format("%.0f records/s, %s", progress.finished / progress.seconds, left));
+            }
+        }
+
+        /** As in Apache's tool, only a full interval gets a line. */
+        @Override
+        public void onInterval(Interval interval) throws InterruptedException {
+            super.onInterval(interval);
+            if (isWarmingUp && interval.isSteady) {
+                isWarmingUp = false;
+                print("In steady state.");
+            }
+            print(Formats.intervalLine(interval.summary));
+
+            if (output.out.checkError()) {
+                throw new InterruptedException("The reader of stdout has finished.");
+            }
+        }
+
+        @Override
+        protected void emit(String type, Map<String, Object> fields) {
+            output.emit(type, fields);
+            if (!measurement.csv) {
+                return;
+            }
+
+            if (csvColumns.isEmpty()) {
+                csvColumns.addAll(fields.keySet());
+                output.print("type," + String.join(",", csvColumns));
+            }
+            String label = type.equals("perf-summary") && fields.containsKey("steady") ? type + "-steady" : type;
+            var cells = csvColumns.stream().map(name -> Formats.plain(fields.getOrDefault(name, "")));
+            output.print(label + "," + cells.collect(joining(",")));
+        }
+
+        /** Prints the result, and returns the exit code. */
+        int conclude(Result result) {
+            Summary run = result.summary;
+            printResult(result);
+            explainOutcomes(result);
+            explainLatencies(result);
+
+            List<String> fileErrors = new ArrayList<>(result.fileErrors);
+            if (measurement.percentiles != null) {
+                tryWriting(() -> run.latencies.forEach(this::writePercentiles)).ifPresent(fileErrors::add);
+            }
+            List<String> missed = missedObjectives(run.withoutWarmup());
+            fileErrors.forEach(messages);
+            missed.forEach(messages);
+
+            if (run.interrupted) {
+                return output.out.checkError() ? OK : INTERRUPTED;
+            } else if (run.records() == 0) {
+                return ALL_FAILED;
+            } else if (run.read != null && run.read.missing > 0) {
+                return INCOMPLETE;
+            } else if (!missed.isEmpty()) {
+                return MISSED;
+            }
+            return fileErrors.isEmpty() ? OK : FAILED;
+        }
+
+        private void printResult(Result result) {
+            print(Formats.summaryLine(result.summary, ""));
+            if (hasWarmup) {
+                print(Formats.summaryLine(result.summary.steady, " steady state"));
+            }
+            if (measurement.printMetrics) {
+                Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics);
+            }
+            if (measurement.explain) {
+                Formats.printMetrics(output.err, result.metrics);
+            }
+        }
+
+        private void explainOutcomes(Result result) {
+            Summary run = result.summary;
+            long sends = run.records() + run.failed();
+            if (run.interrupted) {
+                output.say("Interrupted after " + countOf(sends, "record") + ", with "
+                        + run.latencies.count(Kind.UNANSWERED) + " more still in flight. The latencies include the"
+                        + " time that in-flight records had waited so far.");
+            }
+            if (run.failed() > 0) {
+                String which = run.records() == 0 ? "Every send" : run.failed() + " of " + sends + " sends";
+                boolean hasTimeouts = result.errors.containsKey(Result.TIMEOUT);
+                String cause = hasTimeouts ? " " + ClientHints.explainSilence(clients) : "";
+                output.say("%s failed (%s).%s", which, Formats.errors(result), cause);
+            }
+            if (run.read != null) {
+                output.say("Read back " + countOf(run.read.records, "record") + ", with "
+                        + countOf(run.read.missing, "acknowledged record") + " missing and "
+                        + countOf(run.read.twice, "duplicate") + ".");
+            }
+        }
+
+        /** Prints the table, and warns if much of the latency comes from the client instead of the brokers. */
+        private void explainLatencies(Result result) {
+            Summary steady = result.summary.withoutWarmup();
+            if (hasWarmup) {
+                String warmup = countOf(measurement.warmupRecords, "record");
+                output.say("The figures below and the SLO checks exclude the warm-up of %s.", warmup);
+            }
+            Formats.table(steady.latencies).forEach(messages);
+
+            if (throughput < 0) {
+                output.say("With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
+                        + " show how fast the brokers respond.");
+            } else if (!steady.reached(throughput)) {
+                double reached = steady.recordsPerSec();
+                output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
+            }
+
+            double pausedPercent = 100 * (result.pauses.ms / 1e3) / result.summary.seconds;
+            if (pausedPercent >= NOTABLE_GC_PERCENT) {
+                String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
+                output.say(pauses, countOf(result.pauses.count, "garbage collection"), pausedPercent);
+            }
+        }
+
+        /** A run that kept its pace still measures a lower rate, because it includes the wait for the last response. */
+        private List<String> missedObjectives(Summary run) {
+            return measurement.objectives.stream()
+                    .filter(slo ->
+                            !(slo.figure.equals("throughput") && slo.limit <= throughput && run.reached(throughput)))
+                    .flatMap(slo -> slo.missed(run).stream())
+                    .toList();
+        }
+
+        private void writePercentiles(Kind kind, Histogram us) {
+            replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
+                try (PrintStream out = new PrintStream(stream, false, UTF_8)) {
+                    us.outputPercentileDistribution(out, PERCENTILE_TICKS, MICROS_PER_MS);
+                    requireWritten(out);
+                }
+            });
+        }
+
+        /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
+        private void print(String line) {
+            if (!measurement.csv) {
+                String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
+                String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
+                text.lines().forEach(output::print);
+            }
+        }
+
+        @Override
+        public void close() {
+            terminal.close();
+        }
     }
 
-    /** Returns a count with its noun, such as "1 record" or "3 records". */
+    /** Turns measurements into text, and into the fields of events. */
+    public static final class Formats {
+        private static final List<String> FIGURES = List.of("avg", "p50", "p95", "p99", "p99.9", "p99.99", "max");
+
+        /** The table fits in 80 columns. A latency that is too long for its cell loses its decimals. */
+        private static final int CELL_WIDTH = 7;
+
+        private static final String ROW = "%-11s %11s" + (" %" + CELL_WIDTH + "s").repeat(FIGURES.size());
+
+        /** Returns the line that kafka-producer-perf-test prints at the end. */
+        public static String summaryLine(Summary run, String phase) {
+            String line = "%d" + phase + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
+                    + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.";
+            return format(line, apacheFigures(run));
+        }
+
+        static String intervalLine(Summary interval) {
+            String line = "%d records sent, %.1f records/sec (%.2f MB/sec), %.1f ms avg latency, %.1f ms max latency.";
+            return format(line, apacheFigures(interval));
+        }
+
+        private static Object[] apacheFigures(Summary run) {
+            List<Object> figures = new ArrayList<>(List.of(run.records(), run.recordsPerSec(), run.mbPerSec()));
+            for (String figure : List.of("avg", "max", "p50", "p95", "p99", "p99.9")) {
+                figures.add(Latencies.ms(run.service(), figure));
+            }
+            return figures.toArray();
+        }
+
+        static List<String> table(Latencies latencies) {
+            List<String> rows = new ArrayList<>(List.of(row("latency, ms", "count", figure -> figure)));
+            latencies.forEach((kind, us) -> rows.add(row(kind.tag, us.getTotalCount(), figure -> cell(us, figure))));
+            return rows;
+        }
+
+        private static String row(String label, Object count, UnaryOperator<String> cell) {
+            var cells = Stream.concat(Stream.of(label, count), FIGURES.stream().map(cell));
+            return format(ROW, cells.toArray());
+        }
+
+        private static String cell(Histogram us, String figure) {
+            double ms = Latencies.ms(us, figure);
+            String exact = us.getTotalCount() == 0 ? "-" : format("%.2f", ms);
+            return exact.length() <= CELL_WIDTH ? exact : format("%.0f", ms);
+        }
+
+        static String errors(Result result) {
+            return result.errors.entrySet().stream()
+                    .map(error -> error.getValue() + " with " + error.getKey())
+                    .collect(joining(", "));
+        }
+
+        /** Prints metrics in the layout of Apache's tools. */
+        static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
+            Map<String, Object> values = new TreeMap<>();
+            metrics.forEach((id, metric) ->
+                    values.put(Output.printable(id.group() + ":" + id.name() + ":" + id.tags()), metric.metricValue()));
+
+            String column =
+                    "%-" + values.keySet().stream().mapToInt(String::length).reduce(1, Math::max) + "s";
+            out.println(format("%n" + column + "   Value", "Metric Name"));
+            values.forEach((name, value) -> out.println(format(column + " : %s", name, plain(value))));
+        }
+
+        private static String plain(Object value) {
+            return format(value instanceof Double ? "%.3f" : "%s", value);
+        }
+
+        public static Map<String, Object> fields(Summary run) {
+            var fields = ordered("records", run.records(), "recordsPerSec", run.recordsPerSec());
+            fields.putAll(ordered("mbPerSec", run.mbPerSec(), "failed", run.failed()));
+            fields.putAll(fields(run.latencies));
+            if (run.latencies.containsKey(Kind.COMMIT)) {
+                fields.put("commits", run.latencies.count(Kind.COMMIT));
+            }
+            if (run.latencies.containsKey(Kind.UNANSWERED)) {
+                fields.put("outstanding", run.latencies.count(Kind.UNANSWERED));
+            }
+
+            ReadBack read = run.read;
+            if (read != null) {
+                fields.putAll(ordered("read", read.records, "readPerSec", read.perSec, "readMbPerSec", read.mbPerSec));
+                fields.putAll(ordered("missing", read.missing, "readTwice", read.twice));
+            }
+            return fields;
+        }
+
+        /** The fields have names such as p999Ms for the service time, and responseP999Ms for another kind. */
+        static Map<String, Object> fields(Latencies latencies) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            latencies.forEach((kind, us) -> {
+                for (String figure : kind == Kind.UNANSWERED ? List.<String>of() : FIGURES) {
+                    String name = figure.replace(".", "") + "Ms";
+                    String prefixed = kind.tag + Character.toUpperCase(name.charAt(0)) + name.substring(1);
+                    fields.put(kind == Kind.SERVICE ? name : prefixed, Latencies.ms(us, figure));
+                }
+            });
+            return fields;
+        }
+    }
+
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+
     static String countOf(long count, String noun) {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    private void sayHowSendsEnded(Summary s) {
-        long sends = s.records() + s.failed();
-        String unknown = "Interrupted after %s, with %d more still in flight. The latencies include the time that"
-                + " in-flight records had waited so far.";
-        if (s.interrupted) common.say(unknown, countOf(sends, "record"), s.latencies.count(Kind.UNANSWERED));
-        String failed = s.records() == 0 ? "Every send failed" : s.failed() + " of " + sends + " sends failed";
-        String silent = run.errors.containsKey(UNANSWERED) ? " " + ClientHints.silent(common) : "";
-        if (s.failed() > 0) common.say("%s (%s).%s", failed, errors(), silent);
-        if (s.read != null) {
-            common.say(
-                    "Read back %s, with %s missing and %s.",
-                    countOf(s.read.records, "record"),
-                    countOf(s.read.missing, "acknowledged record"),
-                    countOf(s.read.twice, "duplicate"));
-        }
-    }
-
-    /** Names what is not the brokers' part of the latency, where that is much. */
-    private void sayWhatTheClientAdds(Summary s) {
-        String queue = "With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
-                + " show how fast the brokers respond.";
-        if (throughput < 0) common.say(queue);
-        else if (!s.judged().reached(throughput))
-            common.say(
-                    "The load test reached only %.1f of the requested %.0f records/s.",
-                    s.judged().recordsPerSec(), throughput);
-        double percent = run.collectionsMs / 10.0 / s.seconds;
-        String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
-        if (percent >= 1) common.say(pauses, countOf(run.collections, "garbage collection"), percent);
-    }
-
-    private List<String> missedObjectives(Summary judged) {
-        List<String> missed = new ArrayList<>();
-        for (Objective objective : objectives) {
-            // The wait for the last answer makes a rate lower than the one that was asked for and reached.
-            boolean isSetRate = objective.figure.equals("throughput") && objective.limit <= throughput;
-            String reason = isSetRate && judged.reached(throughput) ? null : objective.missed(judged);
-            if (reason != null) missed.add(reason);
-        }
-        return missed;
-    }
-
-    private int exitCode(Summary s, List<String> missed) {
-        if (s.interrupted) return common.out.checkError() ? OK : INTERRUPTED;
-        if (s.records() == 0) return ALL_FAILED;
-        if (s.read != null && s.read.missing > 0) return INCOMPLETE;
-        if (!missed.isEmpty()) return MISSED;
-        return run.notWritten.isEmpty() ? OK : FAILED;
-    }
-
-    private void emit(String type, Map<String, Object> fields) {
-        if (quiet) return;
-        common.emit(type, fields);
-        if (csv)
-            printCsv(fields.containsKey("steady") && type.equals("perf-summary") ? type + "-steady" : type, fields);
-    }
-
-    private void printCsv(String type, Map<String, Object> fields) {
-        Map<String, Object> row = ordered("type", type);
-        row.putAll(fields);
-        if (csvColumns == null) {
-            csvColumns = List.copyOf(row.keySet());
-            common.out.println(String.join(",", csvColumns));
-        }
-        common.out.println(csvColumns.stream()
-                .map(name -> row.getOrDefault(name, ""))
-                .map(value -> value instanceof Double number ? String.format(Locale.ROOT, "%.3f", number) : "" + value)
-                .collect(joining(",")));
-    }
-
-    private void print(String line) {
-        if (!csv && !quiet) {
-            common.print(line);
-        }
-    }
-
-    /** Writes the service time's percentiles into the file, those of others beside it: x.hgrm, x.response.hgrm. */
-    private void writePercentiles(Kind kind, Histogram h) {
-        try {
-            replace("--percentiles", percentilesOf(kind), fresh -> {
-                try (PrintStream out = new PrintStream(fresh.toFile(), UTF_8)) {
-                    h.outputPercentileDistribution(out, 5, 1000.0);
-                    if (out.checkError()) throw new IOException("the disk may be full");
-                }
-            });
-        } catch (IOException | Exit e) {
-            run.notWritten.put("percentiles", e.getMessage());
-        }
-    }
-
-    private Path percentilesOf(Kind kind) {
-        String name = percentiles.getFileName().toString();
-        String ofKind = kind == Kind.SERVICE ? name : name.replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
-        return percentiles.resolveSibling(ofKind);
-    }
-
-    /** Prints metrics in the layout of Apache's tools. */
-    static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
-        Map<String, Object> values = new TreeMap<>();
-        metrics.forEach((of, metric) ->
-                values.put(printable(of.group() + ":" + of.name() + ":" + of.tags()), metric.metricValue()));
-        int width = values.keySet().stream().mapToInt(String::length).max().orElse(1);
-        String name = "%-" + width + "s";
-        out.printf(Locale.ROOT, "%n" + name + "   %s%n", "Metric Name", "Value");
-        values.forEach((metric, value) ->
-                out.printf(Locale.ROOT, name + (value instanceof Double ? " : %.3f%n" : " : %s%n"), metric, value));
-    }
-
     private static Map<String, Object> ordered(Object... namesAndValues) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2)
+        for (int i = 0; i < namesAndValues.length; i += 2) {
             fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
         return fields;
     }
 
-    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
-    public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
-    public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
 
-    public static final String VERSION = "0.2.0";
+    public static final int OK = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int UNREACHABLE = 10;
+    public static final int INCOMPLETE = 14;
+    public static final int MISSED = 15;
+    public static final int ALL_FAILED = 16;
+    public static final int INTERRUPTED = 130;
 
-    /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
+    /** An expected failure. Its message states the problem and the fix. */
     public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
         public final int code;
 
-        public Exit(int code, String sentence) {
-            super(sentence);
+        public Exit(int code, String message) {
+            super(message);
             this.code = code;
         }
 
@@ -1808,554 +2321,292 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** The options of every script, what it prints, and how it reaches the cluster. */
-    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab " + VERSION)
-    public static class Common {
-        public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
-        /** What cluster up writes for clients. */
-        static final Path LAB_CLIENT = Path.of(
-                System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
-                "cluster/client.properties");
+    /** Parses options that specify a size in bytes. As a size, 16k means 16,384; as a count, it means 16,000. */
+    public static final class ByteSize implements ITypeConverter<Integer> {
+        private static final Pattern SIZE = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE);
 
-        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
-        private static final String UNKNOWN_DOCKER_HOSTS =
-                "Cannot connect to Kafka at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: the host name is unknown\\.";
+        @Override
+        public Integer convert(String text) {
+            long bytes = parseBytes(text);
+            if (bytes > Integer.MAX_VALUE) {
+                throw new TypeConversionException("'" + text + "' is too large");
+            }
+            return (int) bytes;
+        }
 
-        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+        /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
+        public static long parseBytes(String text) {
+            var size = SIZE.matcher(text.strip());
+            if (!size.matches()) {
+                throw invalidSize(text);
+            }
 
-        /** Matches a client property with a secret, which must not be copied into a log. Group 1 is its name. */
-        private static final String SECRET_PROPERTY = "(?s)((?:password|secret|jaas\\.config|\\.key))=.*";
+            try {
+                return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit(size.group(2)));
+            } catch (ArithmeticException | TypeConversionException e) {
+                throw invalidSize(text);
+            }
+        }
 
-        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
-        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
-        public boolean json;
+        private static long bytesPerUnit(String unit) {
+            return switch (unit.toUpperCase(Locale.ROOT)) {
+                case "K" -> 1L << 10;
+                case "M" -> 1L << 20;
+                case "G" -> 1L << 30;
+                default -> 1;
+            };
+        }
 
-        @Option(
-                names = "--events",
-                paramLabel = "FILE",
-                description = "Append the command's events to this file in JSON Lines format.")
-        public File events;
+        private static TypeConversionException invalidSize(String text) {
+            return new TypeConversionException("'" + text + "' is not a size such as 1000, 16KiB or 1GB");
+        }
+    }
 
-        @Option(
-                names = {"-v", "--verbose"},
-                description = "Show stack traces and the Kafka client's log messages.")
-        public boolean verbose;
+    /** Explains two problems that a Kafka client doesn't: a misspelled property, and missing acknowledgements. */
+    public static final class ClientHints {
+        /** Clients in other languages use librdkafka, which has its own names. */
+        private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
+                "sasl.username", "sasl.jaas.config",
+                "sasl.password", "sasl.jaas.config",
+                "ssl.ca.location", "ssl.truststore.location");
 
+        /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
+        private static final double MIN_SIMILARITY = 0.65;
+
+        private static final int LOOKUP_MS = 3_000;
+        private static final int PROBE_TIMEOUT_MS = 1_000;
+
+        /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
+        public static Map<String, String> parse(List<String> pairs) {
+            Map<String, String> properties = new LinkedHashMap<>();
+            for (String pair : pairs) {
+                int equals = pair.indexOf('=');
+                if (equals < 1) {
+                    throw new Exit(USAGE, "The property '" + pair + "' must have the form NAME=VALUE.");
+                }
+                properties.put(pair.substring(0, equals), pair.substring(equals + 1));
+            }
+            return properties;
+        }
+
+        /** A client silently ignores a property that it doesn't know. */
+        public static void checkSpelling(Properties properties, Consumer<String> warnings) {
+            for (String name : properties.stringPropertyNames()) {
+                String unknown = "The Kafka client has no property " + name + ".";
+                correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
+            }
+        }
+
+        static Optional<String> correct(String name) {
+            // Most names belong to the producer, and the other clients' names take time to load.
+            if (ProducerConfig.configNames().contains(name)) {
+                return Optional.empty();
+            }
+
+            Set<String> known = new TreeSet<>(ProducerConfig.configNames());
+            known.addAll(ConsumerConfig.configNames());
+            known.addAll(AdminClientConfig.configNames());
+            String closest = Collections.max(known, Comparator.comparing(other -> similarity(name, other)));
+            boolean isTypo = !known.contains(name) && similarity(name, closest) > MIN_SIMILARITY;
+            return Optional.ofNullable(LIBRDKAFKA_NAMES.getOrDefault(name, isTypo ? closest : null));
+        }
+
+        /** Returns the share of the name's letter pairs that occur in the other name. A shorter name wins a tie. */
+        private static double similarity(String name, String other) {
+            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
+            long shared = IntStream.range(1, written.length())
+                    .filter(i -> other.contains(written.substring(i - 1, i + 1)))
+                    .count();
+            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
+        }
+
+        /** Names the bootstrap and advertised addresses that don't respond. This can take several seconds. */
+        static String explainSilence(Clients clients) {
+            List<Node> nodes = Endpoint.parse(clients.addresses());
+            var timeouts = Map.of("default.api.timeout.ms", LOOKUP_MS, "request.timeout.ms", LOOKUP_MS);
+            try (Admin admin = clients.admin(timeouts)) {
+                nodes.addAll(admin.describeCluster().nodes().get());
+            } catch (Exception e) {
+                // The bootstrap addresses can still be probed.
+            }
+
+            String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
+            var silent = Endpoint.probeAll(nodes, PROBE_TIMEOUT_MS, protocol);
+            silent.remove(Endpoint.USABLE);
+            return silent.isEmpty()
+                    ? "Run './jbang watch-isr' to see which partitions are affected."
+                    : "There is no response from " + String.join(",", silent.values()) + ".";
+        }
+    }
+
+    /**
+     * Creates the Kafka clients for one cluster.
+     *
+     * @param clusterName how an error message refers to the cluster
+     */
+    public record Clients(Properties properties, Duration timeout, String clusterName) {
+        private static final int PROBE_TIMEOUT_MS = 1_500;
+
+        public String addresses() {
+            return properties.getProperty("bootstrap.servers");
+        }
+
+        public String protocol() {
+            return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        /** Returns a copy of the client properties with the overrides applied. */
+        public Properties propertiesWith(Map<String, ?> overrides) {
+            Properties copy = (Properties) properties.clone();
+            overrides.forEach((name, value) -> copy.put(name, String.valueOf(value)));
+            return copy;
+        }
+
+        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
+        public Admin admin(Map<String, ?> overrides) {
+            Properties config = propertiesWith(overrides);
+            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
+
+            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
+            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
+            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
+            return create(Admin::create, config);
+        }
+
+        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
+        public String usableAddresses(Endpoint.State... tolerated) {
+            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            if (found.containsKey(Endpoint.USABLE)) {
+                return found.get(Endpoint.USABLE);
+            }
+            for (Endpoint.State state : tolerated) {
+                if (found.containsKey(state)) {
+                    return found.get(state);
+                }
+            }
+
+            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
+            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Calls a client's constructor, and reports rejected properties as a usage error. */
+        public static <T> T create(Function<Properties, T> constructor, Properties config) {
+            try {
+                return constructor.apply(config);
+            } catch (KafkaException e) {
+                boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
+                if (usesSasl && !config.containsKey("sasl.jaas.config")) {
+                    throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
+                }
+                throw Failures.invalidProperties(e);
+            }
+        }
+    }
+
+    /** Turns the options that select a cluster into client properties. */
+    public static class ConnectionOptions {
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
-                        + "lab's cluster).",
-                defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
+                defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
-                        + "$$KAFKA_COMMAND_CONFIG).",
+                description = "A file of client properties, such as TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
         @Option(
                 names = "--timeout",
                 paramLabel = "DURATION",
-                description = "How long to wait before giving up (default: 30s). Specify a duration such as 500ms"
-                        + " or 2m.")
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
-        @Spec(Spec.Target.MIXEE)
-        public CommandLine.Model.CommandSpec spec;
+        @CommandLine.Spec
+        CommandLine.Model.CommandSpec spec;
 
-        public PrintWriter out, err;
-        public Consumer<Map<String, Object>> listener = event -> {};
-        public Executor writer = Runnable::run; // of events: a thread of its own where a disk may be slow
-        public Duration patience = Duration.ofSeconds(10); // of Ctrl-C with a script that cleans up
-        // A script may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut, originalErr;
-        private volatile int errorColumns;
-        private boolean isClusterFixed;
-        private boolean isAddressFromCaller;
-        private final Set<String> said = ConcurrentHashMap.newKeySet();
-
-        /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
-        public int run(Callable<Integer> script, PrintWriter out, PrintWriter err, String... args) {
-            Thread worker = Thread.currentThread();
-            CompletableFuture<Void> end = new CompletableFuture<>();
-            Thread hook = new Thread(() -> {
-                worker.interrupt();
-                end.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
-                        .join();
-            });
-            Runtime.getRuntime().addShutdownHook(hook);
-            try {
-                int code = commandLine(script, out, err).execute(args);
-                // ./jbang replaces the CDS archive of a run that ended before it used most classes.
-                String archive = System.getProperty("kl_archive");
-                if (archive != null && (code == USAGE || code == UNREACHABLE)) new File(archive + ".few").mkdir();
-                out.flush(); // of a Printer, checkError() does not
-                boolean isLost = out.checkError() && StandardStream.isStdoutOnDisk();
-                String lost = "The output couldn't be written. Check whether the disk is full.";
-                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
-                if (code != OK && hook.getState() != Thread.State.NEW) {
-                    return INTERRUPTED;
-                }
-                return isLost && code == OK ? explain(new Exit(FAILED, lost)) : code;
-            } catch (OutOfMemoryError e) {
-                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
-                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
-            } finally {
-                err.flush();
-                if (hook.getState() == Thread.State.NEW) Runtime.getRuntime().removeShutdownHook(hook);
-                end.complete(null);
+        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        public Clients resolve(Consumer<String> warnings) {
+            // A shell disables a variable for one command by setting it to an empty string.
+            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
+                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
             }
-        }
-
-        /**
-         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
-         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
-         */
-        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            CommandLine line = embeddedCommandLine(script, err, listener);
-            // The caller sets the required options later, so their absence isn't an error.
-            line.getCommandSpec().parser().collectErrors(true);
-            line.parseArgs();
-        }
-
-        /** Like {@link #embed}, but takes the options from a command line. */
-        public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
-            return script;
-        }
-
-        private CommandLine embeddedCommandLine(
-                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
-            this.listener = listener;
-            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
-        }
-
-        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
-        public void connectTo(String bootstrapServer, Path commandConfig) {
-            this.commandConfig = commandConfig;
-            if (bootstrapServer != null) {
-                this.bootstrapServer = bootstrapServer;
-                isAddressFromCaller = true;
+            if (Path.of("").equals(commandConfig)) {
+                commandConfig = null;
             }
-        }
 
-        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
-        public boolean hasExplicitAddress() {
-            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
-        }
-
-        protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
-            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-            this.out = out;
-            this.err = err;
-            originalOut = out;
-            originalErr = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
-            Numbers.registerConverters(line);
-            HelpLayout.install(line);
-            return line.setOut(out)
-                    .setErr(err)
-                    .setCaseInsensitiveEnumValuesAllowed(true)
-                    .setParameterExceptionHandler((e, a) -> explain(usageError(e.getMessage())))
-                    .setExecutionExceptionHandler((e, cli, parsed) -> explain(e));
-        }
-
-        /** picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private static Exit usageError(String message) {
-            return new Exit(
-                    USAGE, message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "") + " (see --help)");
-        }
-
-        private int explain(Exception problem) {
-            if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
-            Exit exit = exit(problem);
-            say("%s", exit.getMessage());
-
-            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
-            if (dockerHosts.matches() && isLabRunning()) {
-                suggestLabAddresses(dockerHosts.group(1));
+            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+                useLabHome(warnings);
             }
-            return exit.code;
-        }
 
-        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
-        private static boolean isLabRunning() {
-            if (hasRunningNode()) {
-                return true;
+            Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+                properties.put("bootstrap.servers", bootstrapServer);
             }
-            return System.getenv("KRAFT_LAB_HOME") == null
-                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
-                            .containsKey("");
+            return clientsFor(properties);
         }
 
-        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
-        private void suggestLabAddresses(String dockerAddresses) {
-            String labAddresses = labAddresses();
-            List<String> typed = spec.commandLine().getParseResult().originalArgs();
-            List<String> corrected = new ArrayList<>(typed);
-            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
-            if (corrected.equals(typed)) {
-                // The addresses came from a file or a variable. The option overrides both.
-                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
-            }
-            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
-
-            say("These host names work only inside Docker. The lab's cluster is running on this");
-            say("machine. To connect to it, run:");
-            say("  %s", Invocation.command(spec.name(), corrected));
-        }
-
-        private static String labAddresses() {
-            try {
-                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
-            } catch (IOException e) {
-                // A cluster with the default ports doesn't need this file.
-                return LAB_NODES;
-            }
-        }
-
-        /** Returns how a script ends that an exception has ended. */
-        public Exit exit(Throwable e) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) return new Exit(exit.getExitCode(), e.getMessage());
-            if (e instanceof InterruptedException) return new Exit(INTERRUPTED, "Interrupted.");
-            if (e instanceof AuthenticationException) {
-                return unreachable(reason(e));
-            }
-            if (e instanceof AuthorizationException) {
-                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
-            }
-            if (e instanceof org.apache.kafka.common.errors.TimeoutException) return unreachable(Endpoint.MUTE);
-            if (e instanceof ConfigException) return refused(e);
-            if (e.getCause() != null) return exit(e.getCause());
-            String problem = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(FAILED, problem + " (use -v to see the stack trace)");
-        }
-
-        /** Returns in words what went wrong. The first cause knows most, but of some only the class says it. */
-        public static String reason(Throwable e) {
-            if (e.getCause() != null) return reason(e.getCause());
-            String why = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-            if (why != null) return why;
-            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
-            return kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
-        }
-
-        public static String notWritten(String file, IOException e) {
-            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
-        }
-
-        /** Prints a sentence to stdout, unless --json is set. On a terminal, it is wrapped between words. */
-        public void print(String sentence) {
-            if (!json) {
-                out.println(TerminalWidth.wrap(sentence, TerminalWidth.of(originalOut)));
-            }
-        }
-
-        /** Prints a line of progress or a warning to stderr. */
-        public void say(String format, Object... args) {
-            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
-            err.println(TerminalWidth.wrap(Invocation.adapt(printable(message)), errorWidth()));
-        }
-
-        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
-        int errorWidth() {
-            if (errorColumns == 0) {
-                errorColumns = TerminalWidth.of(originalErr);
-            }
-            return errorColumns;
-        }
-
-        void sayOnce(String warning) {
-            if (said.add(warning)) say("%s", warning);
-        }
-
-        public void emit(String type, Object... pairs) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (int i = 0; i < pairs.length; i += 2) fields.put((String) pairs[i], pairs[i + 1]);
-            emit(type, fields);
-        }
-
-        /** Emits an event that is defined by a record. See {@link EventRecords}. */
-        public void emit(Record event) {
-            emit(EventRecords.type(event), EventRecords.fields(event));
-        }
-
-        /** Writes an event to --events, to the listener, and with --json to stdout. */
-        public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = newEvent(spec.name(), type, fields);
-            writer.execute(() -> write(event));
-        }
-
-        private void write(Map<String, Object> event) {
-            listener.accept(event);
-            try {
-                if (json || events != null) {
-                    publish(jsonLine(event));
-                }
-            } catch (IOException e) {
-                throw new Exit(FAILED, notWritten("--events " + events, e));
-            }
-        }
-
-        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
-        public void publish(String line) throws IOException {
-            if (json) {
-                out.println(line);
-            }
-            if (events != null) {
-                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
-            }
-        }
-
-        /** Returns an Admin of the addresses that answer, else of those that may: it stays with a paused broker. */
-        public Admin admin(Object... pairs) {
-            Properties properties = client(pairs);
-            properties.put("bootstrap.servers", usable(properties, Endpoint.MUTE));
-            int ms = new AdminClientConfig(properties).getInt("request.timeout.ms"); // may be above --timeout
-            properties.put("request.timeout.ms", "" + Math.min(ms, timeout.toMillis()));
-            properties.putIfAbsent("default.api.timeout.ms", "" + timeout.toMillis());
-            return create(Admin::create, properties);
-        }
-
-        /**
-         * Makes all clients connect to this cluster. Otherwise, the default ports would lead to the cluster in
-         * the user's home, which may have other ports.
-         *
-         * @param settings the file with the client properties, or null
-         */
-        public void useOnly(String addresses, Path settings) {
-            bootstrapServer = addresses;
-            commandConfig = settings;
-            isClusterFixed = true;
-        }
-
-        /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
-        public Properties client(Object... pairs) {
-            if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = hasExplicitAddress();
-            if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
-            if (("" + commandConfig).isEmpty()) commandConfig = null;
-            boolean isLab = bootstrapServer.equals(LAB_NODES);
-            if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
-                commandConfig = LAB_CLIENT;
-            }
-            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
-                sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
-                        + " cluster. Run './jbang cluster status' to find out.");
-            }
-            Properties properties = new Properties();
-            try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
-                        .originals());
-            } catch (IOException | IllegalArgumentException e) {
-                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
-            }
-            if (!isTyped) bootstrapServer = properties.getProperty("bootstrap.servers", bootstrapServer);
-            bootstrapServer = bootstrapServer.replaceAll("\\h", " "); // a web page has other blanks as well
+        /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
+        public Clients clientsFor(Properties properties) {
+            bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
-            for (int i = 0; i < pairs.length; i += 2) properties.put("" + pairs[i], "" + pairs[i + 1]);
-            return properties;
+            return new Clients(properties, timeout, clusterName());
         }
 
-        /** Returns the clients' security.protocol. */
-        public String protocol() {
-            return client().getProperty("security.protocol", "PLAINTEXT");
+        /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
+        public void announceCluster(Consumer<String> warnings) {
+            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+                warnings.accept("Using the cluster at " + bootstrapServer + ".");
+            }
         }
 
-        /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        private static boolean isHomeDown() {
-            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        public boolean hasExplicitAddress() {
+            return spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
-        private static boolean hasRunningNode() {
-            File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
+        String clusterName() {
+            return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        private static boolean runs(File node) {
+        void useLabHome(Consumer<String> warnings) {
+            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
+                commandConfig = LabCluster.CLIENT_FILE;
+            }
+            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                        + " another cluster. Run './jbang cluster status' to find out.");
+            }
+        }
+
+        /** Kafka's config providers replace placeholders such as ${env:NAME}. */
+        Properties readCommandConfig() {
             try {
-                Object pid = JSON.std.mapFrom(new File(node, "node.json")).get("pid");
-                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
-            } catch (IOException | RuntimeException e) {
-                return false; // it is no node, or has never run
-            }
-        }
-
-        /** Returns the bootstrap addresses without an obstacle, else those with a tolerated one, or ends with 10. */
-        public String usable(Properties properties, String... tolerated) {
-            String protocol = properties.getProperty("security.protocol", "PLAINTEXT");
-            Map<String, String> found = Endpoint.obstacles(nodes(bootstrapServer), 1_500, protocol);
-            if (found.containsKey("")) return found.get("");
-            for (String obstacle : tolerated) if (found.containsKey(obstacle)) return found.get(obstacle);
-            throw unreachable(String.join(". At another address, ", found.keySet()));
-        }
-
-        public Exit unreachable(String why) {
-            String settings = commandConfig == null ? "" : " with the settings in " + commandConfig;
-            String problem = why.replace("NotAfter:", "the certificate expired on");
-            String target = bootstrapServer + settings;
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + target + ": " + problem + ".");
-        }
-
-        /** Parses HOST:PORT,... into nodes with the ids -1, -2, ... */
-        public static List<Node> nodes(String addresses) {
-            List<Node> nodes = new ArrayList<>();
-            for (String address : addresses.strip().split("\\s*,\\s*")) {
-                Integer port = Utils.getPort(address);
-                String wrong = "'" + address + "' is not a broker address. Use HOST:PORT, as in localhost:9092.";
-                if (port == null || port > 65_535) throw new Exit(USAGE, wrong);
-                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
-            }
-            return nodes;
-        }
-
-        /** Makes a client, or ends with 2 and what it has against its properties. */
-        public static <T> T create(Function<Properties, T> constructor, Properties properties) {
-            try {
-                return constructor.apply(properties);
-            } catch (KafkaException e) {
-                boolean isSasl = properties.getProperty("security.protocol", "").startsWith("SASL");
-                if (!isSasl || properties.containsKey("sasl.jaas.config")) throw refused(e);
-                throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
-            }
-        }
-
-        private static Exit refused(Throwable e) {
-            if (e.getCause() != null) return refused(e.getCause());
-            String why = e.getClass().getSimpleName() + ": " + e.getMessage();
-            return new Exit(USAGE, "The Kafka client rejected its properties: " + why + ".");
-        }
-
-        /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
-        public void nameCluster(Properties client) {
-            String at = client.getProperty("bootstrap.servers");
-            if (!hasExplicitAddress() && !isLab(at)) {
-                sayOnce("Using the cluster at " + at + ".");
-            }
-        }
-
-        /** Whether addresses are those of the lab's own nodes. */
-        static boolean isLab(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
-        }
-    }
-
-    /** Returns a text from a cluster, record or file with everything escaped that could forge a line or a colour. */
-    public static String printable(Object value) {
-        var control = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]").matcher("" + value);
-        IntFunction<String> escape = half -> String.format(Locale.ROOT, "\\\\u%04x", half);
-        return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
-    }
-
-    /** Returns an event with the current time. The source is the name of the command that observed it. */
-    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", timestamp());
-        event.put("source", source);
-        event.put("type", type);
-        event.putAll(fields);
-        return event;
-    }
-
-    public static String jsonLine(Map<String, Object> event) throws IOException {
-        return printable(JSON.std.asString(event));
-    }
-
-    public static String timestamp() {
-        return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
-    }
-
-    /** Parses durations and client property files. */
-    public static final class InputParser {
-        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-        private static final Map<String, Integer> MILLIS_PER_UNIT =
-                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-
-        /** A decoder substitutes this character for invalid bytes. */
-        private static final String REPLACEMENT_CHARACTER = "\ufffd";
-
-        private static final String BYTE_ORDER_MARK = "\ufeff";
-
-        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
-        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-
-        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
-        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
-
-        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration parseDuration(String text) {
-            String normalized = text.strip().toLowerCase(Locale.ROOT);
-            if (normalized.matches("[\\d.]+")) {
-                normalized += "s";
-            }
-            if (!normalized.matches("(" + DURATION_PART + ")+")) {
-                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
-            }
-
-            double totalMs = 0;
-            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
-            while (parts.find()) {
-                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
-            }
-            return Duration.ofMillis(Math.round(totalMs));
-        }
-
-        /**
-         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
-         *
-         * @param file the file to read, or null for empty properties
-         */
-        public static Properties readProperties(Path file) throws IOException {
-            Properties properties = new Properties();
-            if (file == null) {
+                Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+                properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 return properties;
+            } catch (IOException | IllegalArgumentException e) {
+                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
-
-            byte[] bytes = readBytes(file);
-            String text = new String(bytes, UTF_8);
-            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
-            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
-                text = new String(bytes, UTF_16);
-            }
-            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
-            if (isLatin1) {
-                text = new String(bytes, ISO_8859_1);
-            }
-            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
-
-            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
-            }
-            return properties;
-        }
-
-        private static byte[] readBytes(Path file) throws IOException {
-            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPE_CONTENTS.put(file, bytes);
-            }
-            return bytes;
         }
     }
 
-    /** Finds out why a client cannot use a node: clients do not say that, they only time out. */
+    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
     public static final class Endpoint {
-        static final String CONTROLLER = "the port belongs to a controller. Specify a broker's port instead";
-        public static final String MUTE =
-                "there is no response. Run './jbang find-controller' to see which nodes are down";
-        static final String NOBODY = "nothing is listening there. Start a cluster with './jbang cluster up', or"
-                + " specify your own with --bootstrap-server";
-        static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
+        public record State(String problem) {}
 
-        /** The first version of the DescribeCluster request that can include fenced brokers. */
-        private static final short LISTS_FENCED_BROKERS = 2;
+        public static final State USABLE = new State("");
+        public static final State CONTROLLER =
+                new State("the port belongs to a controller. Specify a broker's port instead");
+        public static final State SILENT =
+                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
+                + " './jbang cluster up', or specify your own with --bootstrap-server");
+
+        /** In place of a security.protocol, this asks only whether Kafka responds. */
+        public static final String ANY = "any";
 
         private static final int TLS_ALERT = 0x15;
         private static final int TLS_HANDSHAKE = 0x16;
@@ -2363,100 +2614,83 @@ public class PerfTest implements Callable<Integer> {
         /** A broker may take this many times as long to respond as the bootstrap server did. */
         private static final int SLOWDOWN_TOLERATED = 4;
 
-        /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
-        public static boolean answers(String host, int port, int timeoutMs) {
-            return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
-        }
-
-        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
-        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
-            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
-        }
-
-        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
-        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
-            try {
-                return !isAnotherNode(node, timeoutMs, protocol);
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SSLException;
-            }
-        }
-
-        /**
-         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
-         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
-         *
-         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
-         */
-        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                return false;
-            }
-
-            try {
-                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
-                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-                Map<Integer, Node> brokers;
-                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
-                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
-                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
-                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
-                } else {
-                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
+        public static List<Node> parse(String addresses) {
+            List<Node> nodes = new ArrayList<>();
+            for (String address : addresses.strip().split("\\s*,\\s*")) {
+                Integer port = Utils.getPort(address);
+                if (port == null || port > 65_535) {
+                    String advice = "Use HOST:PORT, as in localhost:9092.";
+                    throw new Exit(USAGE, "'" + address + "' is not a broker address. " + advice);
                 }
-                return !brokers.isEmpty() && !brokers.containsKey(node.id());
-            } catch (IOException | RuntimeException e) {
-                // Kafka has responded once, and nothing proves that it is another node.
-                return false;
+                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
             }
+            return nodes;
         }
 
-        /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */
-        static Map<String, String> obstacles(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Map<String, CompletableFuture<String>> why = new LinkedHashMap<>();
-            for (Node node : nodes)
-                why.computeIfAbsent(
-                        Utils.formatAddress(node.host(), node.port()),
-                        at -> supplyAsync(() -> obstacle(node, timeoutMs, protocol), task -> new Thread(task).start()));
-            return why.keySet().stream().collect(groupingBy(at -> why.get(at).join(), TreeMap::new, joining(",")));
+        public static String address(Node node) {
+            return Utils.formatAddress(node.host(), node.port());
         }
 
-        /** Returns why a client of this security.protocol cannot use a node, or "". */
-        private static String obstacle(Node node, int timeoutMs, String protocol) {
-            boolean isPlain = protocol.equals("PLAINTEXT");
-            String hangUp = MUTE;
+        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
+            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
+        }
+
+        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
+            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        }
+
+        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
+        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
+            Executor newThread = task -> new Thread(task).start();
+            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
+            for (Node node : nodes) {
+                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
+                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
+            }
+            Function<String, State> awaitState = address -> states.get(address).join();
+            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
+        }
+
+        private static State probe(Node node, int timeoutMs, String protocol) {
+            State afterDisconnect = SILENT;
             try {
                 long startNanos = System.nanoTime();
-                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
                 long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) return "security.protocol requires TLS, but the listener doesn't use it";
-                if (!isPlain) return "";
-                if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
-                hangUp = "the broker requires authentication. Set security.protocol=SASL_PLAINTEXT in the"
-                        + " --command-config file";
-                var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-                Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
-                // Clients go on to the addresses that it names.
+                if (protocol.endsWith("SSL")) {
+                    return new State("security.protocol requires TLS, but the listener doesn't use it");
+                } else if (!protocol.equals("PLAINTEXT")) {
+                    return USABLE;
+                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                    return CONTROLLER;
+                }
+
+                // A client continues with the addresses in the metadata, so one of those must work too.
+                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
+                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
                 int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty()
-                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
-                Node broker = brokers.iterator().next();
-                return "the cluster advertises the address " + broker.host() + ":" + broker.port()
-                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
+                    return USABLE;
+                }
+                return new State("the cluster advertises the address " + address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers");
             } catch (SSLException e) {
-                String advice = "Set security.protocol=SSL in the --command-config file";
-                return isPlain ? "the listener requires TLS. " + advice : "";
+                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
             } catch (UnknownHostException e) {
-                return "the host name is unknown";
+                return new State("the host name is unknown");
             } catch (ConnectException | NoRouteToHostException e) {
-                return NOBODY;
+                return CLOSED;
             } catch (ProtocolException e) {
-                return "the server on that port isn't Kafka";
+                return new State("the server on that port isn't Kafka");
             } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? MUTE : hangUp;
+                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
             }
+        }
+
+        private static State needsProtocol(String problem, String protocol) {
+            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
         /**
@@ -2494,7 +2728,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
+        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
             ByteBuffer question = request.serializeWithHeader(header);
@@ -2504,8 +2738,10 @@ public class PerfTest implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
-                if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
+                int firstByte = size >>> 24;
+                if (firstByte != 0) {
+                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
+                }
                 return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
@@ -2528,206 +2764,150 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */
-    public static final class EventRecords {
-        private record Layout(String type, List<RecordComponent> components) {}
-
-        /** Reflection looks at each class only once, because a run can have millions of events. */
-        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
-
-        private EventRecords() {}
-
-        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
-        public static String type(Record event) {
-            return layout(event).type();
+    /** Gives each exception its exit code and a message for the user. */
+    public static final class Failures {
+        /** The name of the cluster appears in the message if the connection to it has failed. */
+        public static Exit toExit(Throwable e, String cluster) {
+            if (e instanceof CommandLine.IExitCodeGenerator exit) {
+                return new Exit(exit.getExitCode(), e.getMessage());
+            } else if (e instanceof InterruptedException) {
+                return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof AuthenticationException) {
+                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+            } else if (e instanceof AuthorizationException) {
+                return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
+            } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
+                return unreachable(cluster, Endpoint.SILENT.problem());
+            } else if (e instanceof ConfigException) {
+                return invalidProperties(e);
+            } else if (e.getCause() != null) {
+                return toExit(e.getCause(), cluster);
+            }
+            return new Exit(FAILED, describe(e) + " (use -v to see the stack trace)");
         }
 
-        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
-        public static Map<String, Object> fields(Record event) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            for (RecordComponent component : layout(event).components()) {
+        public static Exit unreachable(String cluster, String problem) {
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+        }
+
+        static Exit invalidProperties(Throwable e) {
+            return new Exit(USAGE, "The Kafka client rejected its properties: " + describe(e) + ".");
+        }
+
+        public static String notWritten(String file, IOException e) {
+            return "Cannot write " + file + ": " + reason(e) + ". Choose another file.";
+        }
+
+        /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
+        public static String reason(Throwable e) {
+            if (e.getCause() != null) {
+                return reason(e.getCause());
+            }
+
+            String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+            return message == null ? words : message;
+        }
+
+        private static String describe(Throwable e) {
+            return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+        }
+    }
+
+    /** Parses durations, client property files and argument files. */
+    public static final class InputParser {
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
+        public static Duration parseDuration(String text) {
+            String normalized = text.strip().toLowerCase(Locale.ROOT).replaceFirst("^[\\d.]+$", "$0s");
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
+                throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
+            while (parts.find()) {
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
+            }
+            return Duration.ofMillis(Math.round(totalMs));
+        }
+
+        /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+        public static Properties parseProperties(byte[] bytes) throws IOException {
+            Optional<String> unicode = decodeUnicode(bytes);
+            String text = unicode.orElse(new String(bytes, ISO_8859_1));
+            Properties properties = new Properties();
+            properties.load(new StringReader(text));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+            if (isGarbled || text.contains("\0")) {
+                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+            }
+            return properties;
+        }
+
+        /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+        static String[] expandFiles(String... arguments) {
+            List<String> expanded = new ArrayList<>();
+            for (String argument : arguments) {
+                expand(argument, expanded, new HashSet<>());
+            }
+            return expanded.toArray(String[]::new);
+        }
+
+        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+            if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+                expanded.add(argument.replaceFirst("^@@", "@"));
+            } else if (filesRead.add(argument)) {
                 try {
-                    Object value = component.getAccessor().invoke(event);
-                    if (value != null) {
-                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
-                    }
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("Cannot read " + component, e);
+                    byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                    String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                } catch (IOException e) {
+                    throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
             }
-            return fields;
         }
 
-        private static Layout layout(Record event) {
-            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
-                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
-                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
-            });
+        /** Splits the text of an argument file by picocli's rules for quotes and comments. */
+        public static List<String> splitArguments(String text) throws IOException {
+            StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+            tokens.resetSyntax();
+            tokens.wordChars('!', Character.MAX_VALUE);
+            tokens.whitespaceChars(0, ' ');
+            tokens.quoteChar('"');
+            tokens.quoteChar('\'');
+            tokens.commentChar('#');
+
+            List<String> arguments = new ArrayList<>();
+            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+                arguments.add(tokens.sval);
+            }
+            return arguments;
+        }
+
+        /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+        private static Optional<String> decodeUnicode(byte[] bytes) {
+            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+            return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }
     }
 
-    /**
-     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
-     * min.insync.replicas at their dots.
-     */
-    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
-        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
-        @Retention(RetentionPolicy.RUNTIME)
-        public @interface Group {
-            String value();
-        }
-
-        static final String COMMON_GROUP = "Common options";
-
-        private static final String DEFAULT_GROUP = "Options";
-        private static final int WIDTH = 80;
-        private static final int DESCRIPTION_COLUMN = 26;
-        private static final String USAGE_PREFIX = "Usage: ";
-        private static final String CONTINUATION = " \\";
-
-        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
-        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
-
-        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
-        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
-
-        static void install(CommandLine line) {
-            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
-            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
-        }
-
-        @Override
-        public String render(CommandLine.Help help) {
-            CommandLine.Model.CommandSpec command = help.commandSpec();
-            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
-
-            StringBuilder page = new StringBuilder();
-            if (texts.header().length > 0) {
-                page.append("Examples:\n");
-                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
-                page.append('\n');
-            }
-
-            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
-            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
-            if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(0, texts.footer()));
-            }
-            return page.toString().replace("\n", System.lineSeparator());
-        }
-
-        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
-        private static String fold(String example) {
-            if (example.length() <= WIDTH) {
-                return example.stripTrailing() + "\n";
-            }
-
-            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
-            if (!start.lookingAt()) {
-                return example + "\n";
-            }
-            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
-        }
-
-        /** Adds the required options to picocli's abbreviated synopsis. */
-        private static String usage(CommandLine.Help help) {
-            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
-            }
-
-            String required = help.commandSpec().options().stream()
-                    .filter(option -> option.required())
-                    .map(option -> label(option) + " ")
-                    .collect(joining());
-            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
-            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
-        }
-
-        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
-            Map<String, String> rows = new LinkedHashMap<>();
-            for (var parameter : command.positionalParameters()) {
-                if (!parameter.hidden()) {
-                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
-                }
-            }
-
-            Map<Class<?>, String> titles = new HashMap<>();
-            for (var option : command.options()) {
-                String title = DEFAULT_GROUP;
-                if (option.usageHelp() || option.versionHelp()) {
-                    title = COMMON_GROUP;
-                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
-                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
-                }
-
-                if (!option.hidden()) {
-                    rows.merge(title, row(label(option), option.description()), String::concat);
-                }
-            }
-
-            // The common options come last, wherever the command declares them.
-            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
-            return rows;
-        }
-
-        /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
-        private static Optional<String> groupTitle(AnnotatedElement option) {
-            for (Annotation annotation : option.getAnnotations()) {
-                Class<?> type = annotation.annotationType();
-                if (type.getName().endsWith("HelpLayout$Group")) {
-                    try {
-                        return Optional.of((String) type.getMethod("value").invoke(annotation));
-                    } catch (ReflectiveOperationException e) {
-                        throw new IllegalStateException("Cannot read " + annotation, e);
-                    }
-                }
-            }
-            return Optional.empty();
-        }
-
-        private static String label(CommandLine.Model.OptionSpec option) {
-            String names = String.join(", ", option.names());
-            if (option.arity().max() == 0) {
-                return names;
-            }
-            return option.arity().min() == 0
-                    ? names + "[=" + option.paramLabel() + "]"
-                    : names + " " + option.paramLabel();
-        }
-
-        /** The description starts on the next line if the label is too long. */
-        private static String row(String label, String[] description) {
-            String start = "  " + label;
-            String text = wrap(DESCRIPTION_COLUMN, description);
-            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
-            return fits ? start + text.substring(start.length()) : start + "\n" + text;
-        }
-
-        private static String wrap(int indent, String... paragraphs) {
-            StringBuilder text = new StringBuilder();
-            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                String line = (" ".repeat(indent) + paragraph).stripTrailing();
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
-                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
-                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
-                text.append('\n');
-            }
-            return text.toString();
-        }
-
-        /** The texts in picocli's annotations are format strings. */
-        private static String expand(String text) {
-            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
-        }
-    }
-
-    /**
-     * Words advice so that it works from the user's directory. Messages are written for the root of a clone, as in
-     * {@code ./jbang cluster up}. Elsewhere, the user types the launcher's path. With JBang's catalog, they type
-     * {@code jbang cluster@kraft-lab up}, and with the release JAR {@code java -jar kraft-lab.jar cluster up}.
-     */
+    /** Rewrites a suggested command, such as {@code ./jbang cluster up}, for the way that the user started this one. */
     public static final class Invocation {
         /** If the user started the release JAR, this system property holds the path that they typed. */
         public static final String JAR_PROPERTY = "kraft-lab.jar";
@@ -2737,61 +2917,55 @@ public class PerfTest implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
-        /** Matches the files of the repository that messages refer to. */
-        private static final Pattern OWN_FILE =
-                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
-                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
-
         private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
 
-        private Invocation() {}
+        private static final Map<String, String> STANDALONE_FILES = Map.of(
+                "create-topic", "CreateTopic.java",
+                "perf", "PerfTest.java",
+                "find-controller", "FindController.java",
+                "kill-node", "KillNode.java",
+                "start-node", "KillNode.java --restore",
+                "watch-isr", "WatchIsr.java",
+                "resilient-producer", "ResilientProducer.java");
 
-        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
-        public static String adapt(String message) {
-            // Messages must quote the user's own arguments unchanged.
-            String javaCommand = System.getProperty("sun.java.command", "");
-            String adapted = javaCommand.contains(LAUNCHER) ? message : adaptCommands(message);
-            return OWN_FILE.matcher(adapted)
-                    .replaceAll(file ->
-                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
+        static String adaptCommands(String message) {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
         }
 
-        /** Adapts the result of {@link #command}, but none of its arguments. */
-        public static String adaptCommand(String command) {
-            int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
-            return end < 0 ? command : adaptCommands(command.substring(0, end)) + command.substring(end);
+        private static String rewrite(String message) {
+            Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
+            return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
         }
 
-        private static String adaptCommands(String message) {
-            String jar = System.getProperty(JAR_PROPERTY);
-            if (jar != null) {
-                return startWith("java -jar " + quote(jar), message);
+        /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */
+        private static String howToStart(String name) {
+            String launcher = System.getenv("KRAFT_LAB_LAUNCHER");
+            if (System.getProperty(JAR_PROPERTY) != null) {
+                return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
+            } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
+                return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
+            } else if (isCatalogRegistered()) {
+                return "jbang " + name + "@kraft-lab";
+            } else if (isInClone()) {
+                return "jbang " + name;
             }
-            if (isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""))) {
-                return forCatalog(message);
-            }
-            return findLauncher()
-                    .filter(launcher -> !isInClone())
-                    .map(launcher -> startWith(quote(launcher.toString()), message))
-                    .orElse(message);
+            String file = STANDALONE_FILES.get(name);
+            return file == null ? "KRAFT_LAB_CLONE/jbang " + name : "jbang " + file;
         }
 
-        private static String locate(String file) {
-            if (isInClone()) {
-                return file;
-            }
-
-            Optional<Path> launcher = findLauncher();
-            if (launcher.isPresent()) {
-                return quote(launcher.get().resolveSibling(file).toString());
-            }
-            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
-        }
-
-        private static Optional<Path> findLauncher() {
-            return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
-                    .map(Path::of)
-                    .filter(Path::isAbsolute);
+        /** JBang looks for catalogs in the working directory, in its parents, and in JBang's own directory. */
+        private static boolean isCatalogRegistered() {
+            String own = System.getenv().getOrDefault("JBANG_DIR", System.getProperty("user.home") + "/.jbang");
+            Stream<Path> nearby = Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent);
+            return Stream.concat(nearby, Stream.of(Path.of(own))).anyMatch(directory -> {
+                try {
+                    return Files.readString(directory.resolve("jbang-catalog.json"))
+                            .contains("\"kraft-lab\"");
+                } catch (IOException noCatalog) {
+                    return false;
+                }
+            });
         }
 
         private static boolean isInClone() {
@@ -2801,9 +2975,7 @@ public class PerfTest implements Callable<Integer> {
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-            for (String argument : arguments) {
-                command.add(quote(argument));
-            }
+            arguments.forEach(argument -> command.add(quote(argument)));
             return command.toString();
         }
 
@@ -2819,203 +2991,49 @@ public class PerfTest implements Callable<Integer> {
             }
             return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
         }
-
-        /**
-         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
-         *
-         * @param javaCommand the main class of this JVM, followed by its arguments
-         */
-        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
-            boolean isPlainJBang =
-                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
-            return isPlainJBang && javaCommand.startsWith("scripts.");
-        }
-
-        static String forCatalog(String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
-        }
-
-        static String startWith(String start, String message) {
-            return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
-        }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
-    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
-        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
-        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+    /** Locates the lab's own cluster, which the commands use unless the user names another. */
+    public static final class LabCluster {
+        public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
+        static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
+        private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
+        static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
+        private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        private static final int FILE_TYPE_MASK = 0170000;
-        private static final int PIPE_FILE_TYPE = 0010000;
-        private static final int SOCKET_FILE_TYPE = 0140000;
-
-        private final String fileDescriptor;
-
-        /** This is null until it is first needed, because finding it out starts a process. */
-        private Boolean isTty;
-
-        StandardStream(PrintStream stream, Charset charset) {
-            super(stream, true, charset);
-            fileDescriptor = stream == System.out ? "1" : "2";
+        /** Returns true if all addresses have the form of the lab's nodes. */
+        public static boolean owns(String addresses) {
+            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
+            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
         }
 
-        /** Returns true if the stream is a terminal that supports cursor movement. */
-        public static boolean isTerminal(PrintWriter stream) {
-            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
-            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
-        }
-
-        /** Returns true if a failed write to stdout may indicate a full disk instead of a closed pipe. */
-        static boolean isStdoutOnDisk() {
-            File stdout = new File("/dev/stdout");
+        static String addresses() {
             try {
-                // The size alone doesn't tell, because a pipe can report the size of the file system that names it.
-                int type = (Integer) Files.getAttribute(stdout.toPath(), "unix:mode") & FILE_TYPE_MASK;
-                return type != PIPE_FILE_TYPE && type != SOCKET_FILE_TYPE && stdout.getTotalSpace() > 0;
-            } catch (IOException | UnsupportedOperationException unknown) {
-                return false;
-            }
-        }
-
-        /** Returns true if this stream is connected to a terminal. */
-        @Override
-        public synchronized boolean getAsBoolean() {
-            if (isTty == null) {
-                isTty = isTty(fileDescriptor);
-            }
-            return isTty;
-        }
-
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
-        /**
-         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
-         * terminals or, in newer Java versions, neither of them.
-         */
-        static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
-                return false;
-            }
-
-            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
-            try {
-                return test.start().onExit().join().exitValue() == 0;
+                Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
+                return client.getProperty("bootstrap.servers", DEFAULT_ADDRESSES);
             } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return DEFAULT_ADDRESSES;
+            }
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        static boolean isRunning() {
+            File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
+            return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
+                    || CHOSEN_HOME.isEmpty()
+                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+        }
+
+        private static boolean hasProcess(File directory) {
+            try {
+                Object pid = JSON.std.mapFrom(new File(directory, "node.json")).get("pid");
+                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
+            } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
         }
     }
-
-    /** Measures the terminal's width, and wraps lines that exceed it. */
-    public static final class TerminalWidth {
-        /** The width of a file, a pipe, or a writer supplied by another script. */
-        public static final int NO_LIMIT = Integer.MAX_VALUE;
-
-        static final Size DEFAULT_SIZE = new Size(24, 80);
-
-        private static final int HANGING_INDENT_COLUMNS = 2;
-
-        /** A table cell would be hard to read if it were wrapped into fewer columns. */
-        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
-
-        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
-        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
-
-        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
-        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
-
-        /**
-         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
-         * it follows a colon at the end of the line.
-         */
-        private static final Pattern WORD =
-                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
-
-        record Size(int rows, int columns) {}
-
-        private TerminalWidth() {}
-
-        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
-        public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
-        }
-
-        /**
-         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
-         * with backslashes, so it can still be copied.
-         *
-         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
-         * row is returned unchanged for the caller to truncate.
-         */
-        public static String wrap(String line, int width) {
-            if (length(line) <= width) {
-                return line;
-            }
-
-            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
-            if (leadingCells.lookingAt()) {
-                int cellStart = leadingCells.end();
-                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
-                        ? line
-                        : wrapFrom(line, cellStart, cellStart, width);
-            }
-
-            int textStart = line.length() - line.stripLeading().length();
-            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
-        }
-
-        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        static String wrapFrom(String line, int start, int indentColumns, int width) {
-            String text = line.substring(start);
-            String continuation = text.startsWith("$ ") ? " \\" : "";
-
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
-                } else {
-                    current.append(' ').append(word);
-                }
-            }
-            return wrapped.append(current).toString();
-        }
-
-        /** Returns the fallback if the terminal doesn't report its size. */
-        static Size readSize(Size fallback) {
-            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                int rows = output.nextInt();
-                int columns = output.nextInt();
-                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
-            } catch (IOException | NoSuchElementException e) {
-                return fallback;
-            }
-        }
-
-        private static int length(String text) {
-            return text.codePointCount(0, text.length());
-        }
-    }
-    // ---- End of what is common. ----
-
-    // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
     /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
@@ -3068,71 +3086,332 @@ public class PerfTest implements Callable<Integer> {
             return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
         }
     }
-    // ---- End of Numbers. ----
-
-    // ---- Common to the steps that take sizes. Edit in scripts/lib/core/cli. ----
-
-    /** Parses options that specify a size in bytes. As a size, 16k means 16,384; as a count, it means 16,000. */
-    public static final class ByteSize implements ITypeConverter<Integer> {
-        private static final Pattern SIZE = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE);
-
-        @Override
-        public Integer convert(String text) {
-            long bytes = parseBytes(text);
-            if (bytes > Integer.MAX_VALUE) {
-                throw new TypeConversionException("'" + text + "' is too large");
-            }
-            return (int) bytes;
-        }
-
-        /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
-        public static long parseBytes(String text) {
-            var size = SIZE.matcher(text.strip());
-            if (!size.matches()) {
-                throw invalidSize(text);
-            }
-
-            try {
-                return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit(size.group(2)));
-            } catch (ArithmeticException | TypeConversionException e) {
-                throw invalidSize(text);
-            }
-        }
-
-        private static long bytesPerUnit(String unit) {
-            return switch (unit.toUpperCase(Locale.ROOT)) {
-                case "K" -> 1L << 10;
-                case "M" -> 1L << 20;
-                case "G" -> 1L << 30;
-                default -> 1;
-            };
-        }
-
-        private static TypeConversionException invalidSize(String text) {
-            return new TypeConversionException("'" + text + "' is not a size such as 1000, 16KiB or 1GB");
-        }
-    }
-    // ---- End of ByteSize. ----
-
-    // ---- Common to the steps that show progress. Edit in scripts/lib/core/cli. ----
 
     /**
-     * A progress bar in the last line of a terminal; printed lines scroll by above it. Where stderr is no terminal (a
-     * pipe, a file, TERM=dumb, a script that another one calls), nothing is drawn and no control character is written.
+     * Lists the options of each mixin under the mixin's name. An {@code @ArgGroup} would also print a heading, but it
+     * silently forgets the group's earlier options if the user repeats one.
      */
+    public static final class OptionGroups {
+        public static void install(CommandLine line) {
+            line.getHelpSectionMap().remove("optionListHeading");
+            line.getHelpSectionMap().put("optionList", help -> render(help, "Options", help.commandSpec()));
+        }
+
+        private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
+            var options = new ArrayList<>(group.options());
+            StringBuilder subgroups = new StringBuilder();
+            group.mixins().forEach((name, mixin) -> {
+                if (isHeading(name)) {
+                    options.removeAll(mixin.options());
+                    subgroups.append(render(help, name, mixin));
+                }
+            });
+
+            String rows = help.optionListExcludingGroups(options);
+            return (rows.isEmpty() ? "" : help.createHeading("%n%s:%n", heading) + rows) + subgroups;
+        }
+
+        /** A mixin without a name of its own has the name of its field. */
+        static boolean isHeading(String mixinName) {
+            return Character.isUpperCase(mixinName.charAt(0));
+        }
+    }
+
+    /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
+    @Command(
+            mixinStandardHelpOptions = true,
+            version = "kraft-lab " + Output.VERSION,
+            sortOptions = false,
+            abbreviateSynopsis = true,
+            headerHeading = "Examples:%n",
+            synopsisHeading = "%nUsage: ",
+            parameterListHeading = "%nArguments:%n",
+            optionListHeading = "%nOptions:%n")
+    public static class Output {
+        public static final String VERSION = "0.2.0";
+
+        static final int PIPE = 0010000;
+        static final int SOCKET = 0140000;
+        private static final int FILE_TYPE_MASK = 0170000;
+        private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
+        public boolean json;
+
+        @Option(names = "--events", paramLabel = "FILE", description = "Append the events to this JSON Lines file.")
+        public File events;
+
+        @Option(
+                names = {"-v", "--verbose"},
+                description = "Show stack traces and the Kafka client's log messages.")
+        public boolean verbose;
+
+        @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
+        public CommandLine.Model.CommandSpec spec;
+
+        public PrintWriter out;
+        public PrintWriter err;
+
+        /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
+        public Executor writer = Runnable::run;
+
+        /** Prints a line of the result, unless the user asked for JSON. */
+        public void print(String line) {
+            if (!json) {
+                out.println(printable(line));
+            }
+        }
+
+        /** Prints progress, a warning or an error. */
+        public void say(String format, Object... values) {
+            String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
+            err.println(Invocation.adaptCommands(printable(message)));
+        }
+
+        /** Writes an event, whose fields come from a record or a map. Null values are left out. */
+        public synchronized void emit(String type, Object fields) {
+            if (json || events != null) {
+                String time = timestamp(Instant.now());
+                writer.execute(() -> write(time, type, fields));
+            }
+        }
+
+        private void write(String time, String type, Object fields) {
+            try {
+                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                String rest = jackson.asString(fields).substring("{".length());
+                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
+            }
+        }
+
+        public void publish(String event) throws IOException {
+            if (json) {
+                out.println(event);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+            }
+        }
+
+        public static String timestamp(Instant time) {
+            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+        }
+
+        /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
+        public static String printable(Object value) {
+            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
+            return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
+        }
+
+        /** Returns the Unix file type of stdout, such as {@link #PIPE}, if the system reports it. */
+        static OptionalInt stdoutType() {
+            try {
+                return OptionalInt.of((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE_MASK);
+            } catch (IOException | UnsupportedOperationException e) {
+                return OptionalInt.empty();
+            }
+        }
+    }
+
+    /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
+    public static final class Runner {
+        public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+        private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+
+        public final CommandLine commandLine;
+        private final Output output;
+        private final ConnectionOptions connection;
+        private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+
+        public Runner(Object command, Output output, ConnectionOptions connection) {
+            this.output = output;
+            this.connection = connection;
+            commandLine = new CommandLine(command)
+                    .registerConverter(Duration.class, InputParser::parseDuration)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+                    .setExecutionStrategy(this::execute)
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
+            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+        }
+
+        /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
+        public int run(PrintWriter out, PrintWriter err, String... args) {
+            output.out = out;
+            output.err = err;
+            Thread worker = Thread.currentThread();
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            Thread onCtrlC = new Thread(() -> {
+                worker.interrupt();
+                long timeoutMs = cleanupTimeout.get().toMillis();
+                finished.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS)
+                        .join();
+            });
+
+            Runtime.getRuntime().addShutdownHook(onCtrlC);
+            try {
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                if (isLost(out) && code == OK) {
+                    throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
+                }
+                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
+                return code == OK || onCtrlC.getState() == Thread.State.NEW ? code : INTERRUPTED;
+            } catch (Exit e) {
+                return explain(e);
+            } catch (OutOfMemoryError e) {
+                String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";
+                return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
+            } finally {
+                err.flush();
+                if (onCtrlC.getState() == Thread.State.NEW) {
+                    Runtime.getRuntime().removeShutdownHook(onCtrlC);
+                }
+                finished.complete(null);
+            }
+        }
+
+        private int execute(CommandLine.ParseResult parsed) {
+            String logLevel = output.verbose ? "info" : "off";
+            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
+            return new CommandLine.RunLast().execute(parsed);
+        }
+
+        /** A failed write to a pipe or a socket only means that its reader has finished. */
+        private static boolean isLost(PrintWriter out) {
+            out.flush();
+            return out.checkError()
+                    && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
+        }
+
+        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
+        private int explainUsage(String message) {
+            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
+            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        }
+
+        private int explain(Exception problem) {
+            if (output.verbose) {
+                Utils.stackTrace(problem).lines().map(Output::printable).forEach(output.err::println);
+            }
+
+            Exit exit = Failures.toExit(problem, connection.clusterName());
+            output.say("%s", exit.getMessage());
+            if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
+                suggestLabAddresses(connection.bootstrapServer);
+            }
+
+            // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
+            String archive = System.getProperty("kl_archive");
+            if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
+                new File(archive + ".few").mkdir();
+            }
+            return exit.code;
+        }
+
+        /** Prints the user's command again, with addresses that work on this machine, and without its secrets. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String host = dockerAddresses.substring(0, dockerAddresses.indexOf(':'));
+            if (!new InetSocketAddress(host, 0).isUnresolved() || !LabCluster.isRunning()) {
+                return;
+            }
+
+            List<String> typed = commandLine.getParseResult().originalArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, LabCluster.addresses()));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", LabCluster.addresses()));
+            }
+            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
+
+            output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
+            output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+        }
+    }
+
+    /**
+     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
+     * of a writer that another script supplies is unknown.
+     *
+     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
+     */
+    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
+        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
+        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+
+        private final String fileDescriptor;
+
+        /** This is null until it is first needed, because finding it out starts a process. */
+        private Boolean isTty;
+
+        StandardStream(PrintStream stream, Charset charset) {
+            super(stream, true, charset);
+            fileDescriptor = stream == System.out ? "1" : "2";
+        }
+
+        /** Returns true if the stream is a terminal that supports cursor movement. */
+        public static boolean isTerminal(PrintWriter stream) {
+            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
+            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
+            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
+            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+
+        /** Returns true if this stream is connected to a terminal. */
+        @Override
+        public synchronized boolean getAsBoolean() {
+            if (isTty == null) {
+                isTty = isTty(fileDescriptor);
+            }
+            return isTty;
+        }
+
+        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
+        static boolean hasUnixTools() {
+            return File.separatorChar == '/';
+        }
+
+        /**
+         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
+         * terminals or, in newer Java versions, neither of them.
+         */
+        static boolean isTty(String fileDescriptor) {
+            if (!hasUnixTools()) {
+                return false;
+            }
+
+            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
+            try {
+                return test.start().onExit().join().exitValue() == 0;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
+
+    /** Draws a progress bar in the last line of a terminal. Other destinations get no control characters. */
     public static final class Terminal {
-        private static final long INTERVAL_NANOS = 200_000_000;
+        private static final long REDRAW_INTERVAL_NANOS = 200_000_000;
+        private static final int MIN_BAR_COLUMNS = 5;
+        private static final int MAX_BAR_COLUMNS = 30;
+        private static final int BAR_AND_TEXT_COLUMNS = 50;
+        private static final int MAX_SECONDS_SHOWN = 100;
+        private static final String ERASE_LINE = "\r\033[K";
+        private static final String WRAPPING_OFF = "\033[?7l";
+        private static final String WRAPPING_ON = "\033[?7h";
 
         private PrintWriter stream;
         private boolean isDrawn;
-        private long drawnAt = System.nanoTime() - INTERVAL_NANOS;
+        private long drawnNanos = System.nanoTime() - REDRAW_INTERVAL_NANOS;
 
         private Terminal(PrintWriter stream) {
             this.stream = stream;
-        }
-
-        public static Terminal none() {
-            return new Terminal(null);
         }
 
         public static Terminal on(PrintWriter stream) {
@@ -3143,39 +3422,46 @@ public class PerfTest implements Callable<Integer> {
             return stream != null;
         }
 
-        /** Returns whether stdin is a terminal, on which nobody types events. */
-        public static boolean isTyped() {
-            return StandardStream.isTty("0");
+        /** Returns the width of the stream's terminal, if it has one. Picocli measures it, and falls back to 80. */
+        static OptionalInt columns(PrintWriter lines) {
+            var help = new CommandLine.Model.UsageMessageSpec().autoWidth(true);
+            return StandardStream.isTerminal(lines) ? OptionalInt.of(help.width()) : OptionalInt.empty();
         }
 
-        /** Draws the bar, at most five times a second. It is made for 60 columns; narrower terminals cut it. */
+        /** The line fits in 60 columns. A narrower terminal truncates it. */
         public synchronized void bar(double share, String text) {
-            if (stream == null || System.nanoTime() - drawnAt < INTERVAL_NANOS) return;
-            drawnAt = System.nanoTime();
+            if (stream == null || System.nanoTime() - drawnNanos < REDRAW_INTERVAL_NANOS) {
+                return;
+            }
+            drawnNanos = System.nanoTime();
             isDrawn = true;
+
             double done = Math.min(1, share);
-            int length = Math.max(5, Math.min(30, 50 - text.length()));
+            int length = Math.max(MIN_BAR_COLUMNS, Math.min(MAX_BAR_COLUMNS, BAR_AND_TEXT_COLUMNS - text.length()));
             String bar = "#".repeat((int) (done * length));
             String line = String.format(Locale.ROOT, "[%-" + length + "s] %.0f%%  %s", bar, done * 100, text);
-            stream.print("\033[?7l\r\033[K" + printable(line) + "\r\033[?7h"); // meanwhile, no line wraps
+            stream.print(WRAPPING_OFF + ERASE_LINE + Output.printable(line) + "\r" + WRAPPING_ON);
             stream.flush();
         }
 
-        /** Returns the time left when this share took so many seconds. */
+        /** Estimates the remaining time from the share that is done and the seconds that it took. */
         public static String left(double share, double seconds) {
-            if (!(share > 0)) return "? s left";
+            if (share <= 0 || Double.isNaN(share)) {
+                return "? s left";
+            }
             double left = Math.max(0, seconds / share - seconds);
-            return left < 100 ? Math.round(left) + " s left" : (int) Math.ceil(left / 60) + " min left";
+            return left < MAX_SECONDS_SHOWN ? Math.round(left) + " s left" : (int) Math.ceil(left / 60) + " min left";
         }
 
-        /** Erases the bar. */
         public synchronized void clear() {
-            if (isDrawn) stream.print("\r\033[K");
-            if (isDrawn) stream.flush();
+            if (isDrawn) {
+                stream.print(ERASE_LINE);
+                stream.flush();
+            }
             isDrawn = false;
         }
 
-        /** Erases the bar, for good. */
+        /** Erases the bar, and draws no further one. */
         public synchronized void close() {
             clear();
             stream = null;
@@ -3183,7 +3469,9 @@ public class PerfTest implements Callable<Integer> {
 
         /** Returns a writer whose lines go above the bar. */
         public PrintWriter above(PrintWriter lines) {
-            if (stream == null) return lines;
+            if (stream == null) {
+                return lines;
+            }
             return new PrintWriter(lines, true) {
                 @Override
                 public void println(String line) {
@@ -3195,73 +3483,4 @@ public class PerfTest implements Callable<Integer> {
             };
         }
     }
-    // ---- End of Terminal. ----
-
-    // ---- Common to the steps that take properties. Edit in scripts/lib/core/cli. ----
-
-    /** Says what clients do not: that a property is misspelt, and why nothing is acknowledged. */
-    public static final class ClientHints {
-        /** Of librdkafka, which clients in other languages use. */
-        private static final Map<String, String> FOREIGN = Map.of(
-                "sasl.username", "sasl.jaas.config",
-                "sasl.password", "sasl.jaas.config",
-                "ssl.ca.location", "ssl.truststore.location");
-
-        /** Adds NAME=VALUE pairs to client properties, and warns of all that are misspelt: clients ignore them. */
-        public static void add(Properties properties, List<String> pairs, Common common) {
-            for (String pair : pairs) {
-                int equals = pair.indexOf('='); // the first: values may have more of them
-                if (equals < 1) throw new Exit(2, "The property '" + pair + "' must have the form NAME=VALUE.");
-                properties.put(pair.substring(0, equals), pair.substring(equals + 1));
-            }
-            for (String name : properties.stringPropertyNames()) {
-                String unknown = "The Kafka client has no property " + name + ".";
-                meant(name).ifPresent(meant -> common.sayOnce(unknown + " Did you mean " + meant + "?"));
-            }
-        }
-
-        /** Returns the name that was probably meant: no client knows the given one, and it is much like this one. */
-        static Optional<String> meant(String name) {
-            if (ProducerConfig.configNames().contains(name)) return Optional.empty(); // most; others take time to load
-            Set<String> known = new TreeSet<>(ProducerConfig.configNames());
-            known.addAll(ConsumerConfig.configNames());
-            known.addAll(AdminClientConfig.configNames());
-            if (known.contains(name)) return Optional.empty();
-            String similar = Collections.max(known, Comparator.comparing(other -> likeness(name, other)));
-            boolean isAlike = likeness(name, similar) > 0.65; // less is a plug-in's: schema.registry.url
-            return Optional.ofNullable(FOREIGN.getOrDefault(name, isAlike ? similar : null));
-        }
-
-        /** Returns which part of a name's pairs of letters is in the other; of several, the shortest wins. */
-        private static double likeness(String name, String other) {
-            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
-            IntStream pairs = IntStream.range(1, written.length());
-            long shared = pairs.filter(i -> other.contains(written.substring(i - 1, i + 1)))
-                    .count();
-            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
-        }
-
-        /** Says why acknowledgements are missing, as soon as that is found out. */
-        static void explainSilence(Common common) {
-            new Thread(() -> common.say("Records aren't being acknowledged. %s", silent(common))).start();
-        }
-
-        /** Returns which brokers do not answer: a client only says that it got no acknowledgement in time. */
-        static String silent(Common common) {
-            List<Node> nodes = Common.nodes(common.bootstrapServer);
-            try (Admin admin = common.admin("default.api.timeout.ms", 3000, "request.timeout.ms", 3000)) {
-                nodes.addAll(admin.describeCluster().nodes().get()); // at the addresses that they advertise
-            } catch (Exception e) {
-                // what is known of the bootstrap addresses has to do
-            }
-            String protocol = common.protocol().endsWith("SSL") ? common.protocol() : Endpoint.ANY;
-            Map<String, String> found = Endpoint.obstacles(nodes, 1000, protocol);
-            found.remove("");
-            String silent = String.join(",", found.values());
-            return silent.isEmpty()
-                    ? "Run './jbang watch-isr' to see which partitions are affected."
-                    : "There is no response from " + silent + ".";
-        }
-    }
-    // ---- End of ClientHints. ----
 }

@@ -234,6 +234,7 @@
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/clients/perf/Consumption.java
+//SOURCES ../lib/clients/perf/LoadSeries.java
 //SOURCES ../lib/clients/perf/RebalanceClock.java
 //SOURCES ../lib/clients/perf/RecordCheck.java
 //SOURCES ../lib/clients/perf/TopicRun.java

@@ -6,6 +6,7 @@
 //SOURCES ../lib/clients/perf/TopicRun.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/Endpoint.java

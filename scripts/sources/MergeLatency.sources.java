@@ -23,5 +23,6 @@
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
+//SOURCES ../lib/core/cli/TextTable.java
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties

@@ -2,10 +2,13 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.nio.file.Path;
 import java.util.*;
 import java.util.stream.*;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
 import support.KnownServer;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -64,17 +67,20 @@ class CompareSettingsTest {
         List<String> topics = new ArrayList<>();
         CompareSettings compare = new CompareSettings() {
             @Override
-            PerfTest perf() {
-                return new PerfTest() {
-                    @Override
-                    public Summary measure() {
-                        topics.add(load.topic);
-                        return FindMaxRateTest.summary(1000, 1, 100);
-                    }
-                };
+            PerfTest.Connector connector() {
+                return TestLoads.stubbed(
+                        new KnownServer(50_000, 0) {
+                            @Override
+                            public List<PartitionInfo> partitionsFor(String topic) {
+                                topics.add(topic);
+                                return List.of();
+                            }
+                        },
+                        null);
             }
         };
-        run(compare, "--rounds 2 --setting acks=1 --setting topic=other").exits(0);
+        run(compare, "--rounds 2 --throughput 0.01 --duration 1m --setting acks=1 --setting topic=other")
+                .exits(0);
         assertEquals(Set.of("t", "other"), Set.copyOf(topics));
         assertEquals(topics.size(), 2 * Collections.frequency(topics, "other"), topics.toString());
     }
@@ -93,36 +99,45 @@ class CompareSettingsTest {
                 events.stream().map(e -> e.get("to") + " " + e.get("setting")).collect(Collectors.toSet()));
     }
 
-    /** Returns a perf that runs its load, but reports the producer's property "delay" as every record's latency. */
-    private static PerfTest perfWithDelayAsLatency() {
-        return new PerfTest() {
-            private int delayMs;
+    /** Runs each load, but reports the producer's property "delay" as every record's latency. */
+    private static final class DelayAsLatency extends CompareSettings {
+        private int delayMs;
 
-            @Override
-            public Producer<byte[], byte[]> producer(Properties properties) {
-                delayMs = Integer.parseInt(properties.get("delay").toString());
-                return new KnownServer(50_000, 0);
-            }
+        @Override
+        PerfTest.Connector connector() {
+            return new TestLoads.Offline() {
+                @Override
+                public Producer<byte[], byte[]> producer(Properties properties) {
+                    delayMs = Integer.parseInt(properties.get("delay").toString());
+                    return new KnownServer(50_000, 0);
+                }
+            };
+        }
 
-            @Override
-            public void requireTopic(Properties properties) {}
+        @Override
+        PerfTest.Summary load(String setting) throws Exception {
+            super.load(setting);
+            return FindMaxRateTest.summary(500, 1, delayMs);
+        }
+    }
 
-            @Override
-            public Summary measure() throws Exception {
-                super.measure();
-                return FindMaxRateTest.summary(500, 1, delayMs);
-            }
-        };
+    @Test
+    void readsAPipeOfPayloadsOnlyOnce(@TempDir Path directory) throws Exception {
+        String pipe = directory.resolve("payloads").toString();
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
+        Process writer = new ProcessBuilder("sh", "-c", "echo payload > '" + pipe + "'").start();
+        CompareSettings compare = new DelayAsLatency();
+        String args = "--topic t --throughput 0.01 --duration 1m --payload-file " + pipe;
+        compare.common.configure(compare, TestCluster.quiet(), event -> {}, List.of(args.split(" ")));
+
+        compare.load("delay=1");
+        assertEquals(0, writer.waitFor());
+        assertTimeoutPreemptively(TestCluster.PATIENCE, () -> compare.load("delay=2"));
     }
 
     private static CompareSettings.Ratio knownDifference(List<Map<String, Object>> events) throws Exception {
-        CompareSettings compare = new CompareSettings() {
-            @Override
-            PerfTest perf() {
-                return perfWithDelayAsLatency();
-            }
-        };
-        String args = "--throughput 500 --rounds 4 --duration 10ms --setting delay=200 --setting delay=400";
+        CompareSettings compare = new DelayAsLatency();
+        String args = "--throughput 0.01 --rounds 4 --duration 1m --setting delay=200 --setting delay=400";
         compare.common.configure(
                 compare, TestCluster.quiet(), events::add, List.of(TestCluster.with(LOAD, args.split(" "))));
         return compare.compare().stream()
@@ -240,7 +255,7 @@ class CompareSettingsTest {
         int secondHalfOfRound4 = 2 + 2 * 3 + 1;
         TestCluster.Run run = run(interruptedAfter(secondHalfOfRound4, "acks=1"), "--setting acks=1 --setting acks=all")
                 .exits(130);
-        assertTrue(run.out().contains("p99 ms       B"), run.toString());
+        assertTrue(run.out().contains("p99 ms     B"), run.toString());
         assertTrue(
                 run.err()
                         .contains("Interrupted after 3 of 6 rounds. Only the first 2 rounds are compared, to keep the"

@@ -50,7 +50,7 @@ class FindMaxRateTest {
     // ---- The rate and the backlog ----
 
     /** Returns a perf whose producer acknowledges this many records at once, and the others only after the load. */
-    private static PerfTest acknowledgingOnly(int count) {
+    private static PerfTest.Connector acknowledgingOnly(int count) {
         PerfVerdictTest.OnePartition producer = new PerfVerdictTest.OnePartition() {
             private final List<Callback> pending = new ArrayList<>();
 
@@ -69,7 +69,7 @@ class FindMaxRateTest {
                 pending.forEach(callback -> callback.onCompletion(null, null));
             }
         };
-        return PerfVerdictTest.stubbed(producer, null);
+        return TestLoads.stubbed(producer, null);
     }
 
     /** A busy machine may take no sample at the right time, so the load is repeated until it does. */
@@ -79,7 +79,7 @@ class FindMaxRateTest {
         int acknowledged = 100;
         FindMaxRate find = new FindMaxRate() {
             @Override
-            PerfTest perf() {
+            PerfTest.Connector connector() {
                 return acknowledgingOnly(acknowledged);
             }
         };
@@ -169,7 +169,7 @@ class FindMaxRateTest {
     }
 
     private static String missed(String objective, PerfTest.Summary summary) {
-        return new PerfTest.Objective.Reader().convert(objective).missed(summary);
+        return new PerfTest.ObjectiveParser().convert(objective).missed(summary).orElse(null);
     }
 
     /** A growing queue meets this objective only for as long as one step lasts. */
@@ -504,8 +504,8 @@ class FindMaxRateTest {
     void aRunWhoseReadingFindsNothingMissesAllRecords() throws Exception {
         FindMaxRate find = new FindMaxRate() {
             @Override
-            PerfTest perf() {
-                return PerfVerdictTest.stubbed(new PerfVerdictTest.OnePartition(), PerfVerdictTest.consumer());
+            PerfTest.Connector connector() {
+                return TestLoads.stubbed(new PerfVerdictTest.OnePartition(), PerfVerdictTest.consumer());
             }
         };
         PerfTest.Summary all = configured(find, TestCluster.with(SEARCH, "--e2e", "--timeout", "500ms"))
@@ -535,5 +535,23 @@ class FindMaxRateTest {
             TestCluster.Run run = TestCluster.run(FindMaxRate::run, TestCluster.with(LOAD, bad.split(" +")));
             assertEquals(2, run.code(), bad + run);
         }
+    }
+
+    @Test
+    void theTableStaysAlignedAndInventsNoGrowth() {
+        FindMaxRate find = new FindMaxRate() {
+            @Override
+            Loaded load(double rate, Duration time) {
+                return new Loaded(summary(rate, 5, 10_000), List.of());
+            }
+        };
+        find.mostSteps = 1;
+
+        Searched searched = Searched.search(find, "--slo", "max=1s");
+
+        List<String> lines = searched.run.err().lines().toList();
+        assertTrue(lines.get(1).matches(" +\\d+ +\\d+ +-( +\\d{5}\\.\\d\\d)+  missed"), lines.get(1));
+        assertEquals(lines.get(0).length(), lines.get(1).indexOf("  missed"));
+        assertEquals(0.0, searched.steps().get(0).get("growth"), "The event keeps its number.");
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
-import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,7 +102,8 @@ class FullDiskTest {
     private static void oldFilesStayWhole() throws Exception {
         Path log = disk.resolve("old.hlog"), load = disk.resolve("load.jsonl"), group = disk.resolve("group.jsonl");
         Path percentiles = disk.resolve("old.hgrm"), ledger = disk.resolve("run.jsonl");
-        assertEquals(0, perf("--hdr-log", log, "--ledger", load).call());
+        String[] both = (LOAD + " --hdr-log " + log + " --ledger " + load).split(" +");
+        assertEquals(0, TestLoads.run(connector(), TestCluster.quiet(), TestCluster.quiet(), both));
         Callable<Integer> merge = () -> {
             TestCluster.Run run = TestCluster.run(MergeLatency::run, "" + log, "--percentiles", "" + percentiles);
             assertEquals(run.code() == 0, run.err().isEmpty(), run.toString());
@@ -115,8 +115,8 @@ class FullDiskTest {
         MemberLedger.begin(group.toFile(), head);
         Map<String, String> before = OursTest.snapshot(disk);
         fill();
-        assertFull("--hdr-log " + log, () -> perf("--hdr-log", log).call());
-        assertFull("--ledger " + load, () -> perf("--ledger", load).call());
+        assertFull("--hdr-log " + log, () -> TestLoads.measure(connector(), LOAD + " --hdr-log " + log));
+        assertFull("--ledger " + load, () -> TestLoads.measure(connector(), LOAD + " --ledger " + load));
         assertFull("--ledger " + group, () -> MemberLedger.begin(group.toFile(), head));
         assertFull("--ledger " + ledger, () -> {
             try (var writer = new ResilientProducer.LedgerWriter()) {
@@ -134,9 +134,9 @@ class FullDiskTest {
         PerfTest.Ledger ranges = new PerfTest.Ledger(load, 1, "t", "id", new Properties());
         PerfTest.Ledger.Part part = ranges.part();
         part.acknowledged(0, 1);
-        ranges.write(null);
+        ranges.checkpoint();
         LongStream.range(2, 2000).forEach(n -> part.acknowledged(0, 2 * n));
-        assertFull("--ledger " + load, () -> ranges.write(Map.of("failed", 0, "unresolved", 0, "untilMs", 1000)));
+        assertFull("--ledger " + load, () -> ranges.finish(new PerfTest.Ledger.End(0, 0, 1000)));
         Map<String, LoadChecker> checkers = new TreeMap<>();
         LoadLedger.read(load.toFile(), checkers);
         assertTrue(
@@ -155,10 +155,9 @@ class FullDiskTest {
         Files.writeString(ledger, "room for the beginning");
         fill();
         Files.delete(ledger);
-        PerfTest perf = perf("--hdr-log", log, "--reporting-interval", 10, "--num-records", 2500);
+        String options = LOAD + " --hdr-log " + log + " --reporting-interval 10 --num-records 2500";
         StringWriter err = new StringWriter();
-        perf.common.err = new PrintWriter(err);
-        assertEquals(1, perf.call());
+        assertEquals(1, TestLoads.run(connector(), TestCluster.quiet(), new PrintWriter(err), options.split(" +")));
         assertTrue(err.toString().contains("Cannot write --hdr-log " + log + ": the disk may be full"), "" + err);
     }
 
@@ -176,18 +175,7 @@ class FullDiskTest {
         }
     }
 
-    private static PerfTest perf(Object... options) {
-        PerfTest perf = new PerfTest() {
-            @Override
-            public Producer<byte[], byte[]> producer(Properties properties) {
-                return new KnownProducer(-1, null);
-            }
-
-            @Override
-            public void requireTopic(Properties properties) {}
-        };
-        String[] more = Arrays.stream(options).map(String::valueOf).toArray(String[]::new);
-        return perf.common.configure(
-                perf, TestCluster.quiet(), event -> {}, List.of(TestCluster.with(LOAD.split(" "), more)));
+    private static PerfTest.Connector connector() {
+        return TestLoads.stubbed(new KnownProducer(-1, null), null);
     }
 }

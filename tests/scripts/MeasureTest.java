@@ -123,16 +123,16 @@ class MeasureTest {
                         .recordValue(1);
             PerfTest.Summary s = new PerfTest.Summary(2, 1000L * 1_048_576, latencies, null, false, null);
             assertEquals(1000, s.records());
-            Map<String, Object> fields = s.fields();
+            Map<String, Object> fields = PerfTest.Formats.fields(s);
             Map.of(
                             "p50Ms", 500.0, "p95Ms", 950.0, "p99Ms", 990.0, "p999Ms", 999.0, "p9999Ms", 1000.0, "avgMs",
                             500.5, "maxMs", 1000.0)
                     .forEach((field, ms) -> assertEquals(ms, (double) fields.get(field), ms / 1000, field));
-            String line = s.line("");
+            String line = PerfTest.Formats.summaryLine(s, "");
             assertTrue(line.startsWith("1000 records sent, 500.000000 records/sec (500.00 MB/sec), 500."), line);
             assertTrue(line.matches(PerfRunTest.SUMMARY), line);
             assertTrue(line.endsWith("500 ms 50th, 950 ms 95th, 990 ms 99th, 999 ms 99.9th."), line);
-            assertTrue(s.line(" steady state").startsWith("1000 steady state records sent, "));
+            assertTrue(PerfTest.Formats.summaryLine(s, " steady state").startsWith("1000 steady state records sent, "));
             assertEquals(3, s.failed());
         } finally {
             Locale.setDefault(before);
@@ -154,13 +154,14 @@ class MeasureTest {
             for (String what : List.of("p99=50ms", "service-p99=50ms"))
                 assertEquals(
                         n[3] == 1,
-                        new PerfTest.Objective.Reader().convert(what).missed(s) == null,
+                        new PerfTest.ObjectiveParser().convert(what).missed(s).isEmpty(),
                         what + " of " + Arrays.toString(n));
             assertEquals(
                     n[2] == 0,
-                    new PerfTest.Objective.Reader().convert("max=1s").missed(s) == null,
+                    new PerfTest.ObjectiveParser().convert("max=1s").missed(s).isEmpty(),
                     "max of " + Arrays.toString(n));
-            assertNull(new PerfTest.Objective.Reader().convert("p90=50ms").missed(s));
+            assertNull(
+                    new PerfTest.ObjectiveParser().convert("p90=50ms").missed(s).orElse(null));
         }
     }
 
@@ -223,19 +224,18 @@ class MeasureTest {
     @Tag("slow")
     void aStallNearTheEndOfTheDurationIsInTheResponseTime() throws Exception {
         KnownProducer producer = new KnownProducer(500, Duration.ofMillis(1100));
-        PerfTest perf = PerfVerdictTest.stubbed(producer, null);
-        String[] args = "--topic t --record-size 10 --throughput 500 --duration 2s".split(" ");
-        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of(args));
+        PerfTest.Connector perf = TestLoads.stubbed(producer, null);
+        String load = "--topic t --record-size 10 --throughput 500 --duration 2s";
 
         long startNanos = System.nanoTime();
-        PerfTest.Summary summary = perf.measure();
+        PerfTest.Summary summary = TestLoads.measure(perf, load);
 
         PerfTruthTest.assertSentAllDueRecords(1000, summary.records(), Duration.ofSeconds(2), startNanos);
         assertEquals(1000, summary.response().getTotalCount());
         producer.service(500).assertMeasured(summary.service(), "service");
 
         // The second half of the records were due while send() was blocked, so they waited at least 0.1 to 1.1 s.
-        String fields = summary.fields().toString();
+        String fields = PerfTest.Formats.fields(summary).toString();
         assertTrue(PerfTest.Latencies.ms(summary.response(), "p75") > 550, fields);
         assertTrue(PerfTest.Latencies.ms(summary.response(), "p95") > 950, fields);
     }

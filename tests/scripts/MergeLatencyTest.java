@@ -116,4 +116,22 @@ class MergeLatencyTest {
                     assertEquals(code == 0 ? 0 : 1, run.err().lines().count(), run.err());
                 });
     }
+
+    @Test
+    void theTableFitsIn80ColumnsAndInventsNoFigures() throws Exception {
+        Histogram failed = new Histogram(3);
+        failed.recordValue(1_500);
+        Path empty = folder.resolve("empty.hlog");
+        Path failures = folder.resolve("failures.hlog");
+        write(empty, START_MS, null, new Histogram(3));
+        write(failures, START_MS, "failed", failed);
+
+        TestCluster.Run run = TestCluster.run(MergeLatency::run, empty.toString(), failures.toString());
+
+        assertEquals("""
+            LATENCY, MS  COUNT   AVG   P50   P95   P99  P99.9  P99.99   MAX
+            service          0     -     -     -     -      -       -     -
+            failed           1  1.50  1.50  1.50  1.50   1.50    1.50  1.50
+            """, run.exits(0).out());
+    }
 }

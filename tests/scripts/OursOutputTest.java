@@ -199,10 +199,10 @@ class OursOutputTest {
         try {
             PerfTest.Ledger ledger = new PerfTest.Ledger(pipe, 1, "t", "id", new Properties());
             PerfTest.Ledger.Part part = ledger.part();
-            ledger.write(null);
+            ledger.checkpoint();
             part.acknowledged(0, 7);
-            ledger.write(null);
-            ledger.write(Map.of("failed", 0, "unresolved", 0, "untilMs", 1000));
+            ledger.checkpoint();
+            ledger.finish(new PerfTest.Ledger.End(0, 0, 1000));
             List<String> lines = new String(reader.getInputStream().readAllBytes(), UTF_8)
                     .lines()
                     .toList();

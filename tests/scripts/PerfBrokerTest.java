@@ -47,13 +47,12 @@ class PerfBrokerTest {
         int n = 5_000;
         double[] acknowledgedMs = new double[n];
         Path log = folder.resolve("x.hlog");
-        PerfTest perf = perfThatPauses(pid, acknowledgedMs);
+        PerfTest.Connector perf = perfThatPauses(pid, acknowledgedMs);
         String load = "--topic " + topic + " --num-records " + n + " --throughput 1000 --record-size 200";
         String more =
                 " -b " + Cli.Common.LAB_NODES + " --hdr-log " + log + " --command-property acks=1 buffer.memory=262144";
-        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of((load + more).split(" ")));
 
-        PerfTest.Summary s = perf.measure();
+        PerfTest.Summary s = TestLoads.measure(perf, load + more);
         assertEquals(n, s.records());
 
         // With one producer and one partition, the offset is the record's number.
@@ -72,9 +71,9 @@ class PerfBrokerTest {
         assertTrue(hiddenMs > 100, "The mean wait before send() was " + hiddenMs + " ms.");
     }
 
-    /** Returns a perf whose producer pauses a process once, and notes when each of perf's callbacks has returned. */
-    private static PerfTest perfThatPauses(long pid, double[] acknowledgedMs) {
-        return new PerfTest() {
+    /** Returns a connector whose producer pauses a process once, and notes when each callback has returned. */
+    private static PerfTest.Connector perfThatPauses(long pid, double[] acknowledgedMs) {
+        return new PerfTest.Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {
@@ -174,8 +173,8 @@ class PerfBrokerTest {
     }
 
     /** The dropped records are acknowledged, but never written. */
-    private static PerfTest perfThatDropsEveryTenthRecord() {
-        return new PerfTest() {
+    private static PerfTest.Connector perfThatDropsEveryTenthRecord() {
+        return new PerfTest.Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {
@@ -208,7 +207,7 @@ class PerfBrokerTest {
                     .all()
                     .get();
         }
-        PerfTest perf = new PerfTest() {
+        PerfTest.Connector perf = new PerfTest.Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {
@@ -229,7 +228,7 @@ class PerfBrokerTest {
             StringWriter err = new StringWriter();
             assertEquals(
                     14,
-                    perf.common.run(
+                    TestLoads.run(
                             perf,
                             TestCluster.quiet(),
                             new PrintWriter(err),

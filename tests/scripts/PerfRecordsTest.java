@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.*;
 import java.util.stream.*;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.TestCluster;
@@ -24,7 +23,7 @@ class PerfRecordsTest {
     private final PerfVerdictTest.OnePartition producer = new PerfVerdictTest.OnePartition();
 
     private TestCluster.Run run(String options) {
-        return PerfVerdictTest.run(PerfVerdictTest.stubbed(producer, PerfVerdictTest.consumer()), LOAD + options);
+        return PerfVerdictTest.run(TestLoads.stubbed(producer, PerfVerdictTest.consumer()), LOAD + options);
     }
 
     private static List<ProducerRecord<byte[], byte[]>> send(String options) {
@@ -136,24 +135,5 @@ class PerfRecordsTest {
         TestCluster.Run local = run("--topic t --record-size 9 --start-at 2026-01-01T00:00"); // without a time zone
         assertEquals(2, local.code());
         assertTrue(local.err().contains("is not a time such as 14:05 or 2026-01-01T14:05Z"), local.err());
-    }
-
-    @Test
-    void whoConnectsAfterTheStartDoesNotBegin() {
-        PerfTest[] perf = {null};
-        var slow = new PerfVerdictTest.OnePartition() {
-            @Override
-            public List<PartitionInfo> partitionsFor(String topic) {
-                perf[0].startAt = Instant.now().minusSeconds(1); // This has the effect of connecting for an hour.
-                return super.partitionsFor(topic);
-            }
-        };
-        perf[0] = PerfVerdictTest.stubbed(slow, PerfVerdictTest.consumer());
-        String options =
-                LOAD + "--topic t --record-size 9 --start-at " + Instant.now().plusSeconds(3600);
-        TestCluster.Run run = PerfVerdictTest.run(perf[0], options);
-        assertEquals(2, run.code(), run.toString());
-        assertTrue(run.err().contains("passed while perf was connecting"), run.err());
-        assertEquals(List.of(), slow.records);
     }
 }

@@ -24,9 +24,13 @@ class PerfScreenTest {
         try (Terminal terminal = Terminal.of(80, "NO_COLOR=", "", PerfTest.class, args)) {
             terminal.await("the exit code", TestCluster.PATIENCE, text -> text.contains("EXIT "));
 
-            // history() fails if the terminal had to wrap a line.
-            String text = terminal.history();
-            assertTrue(text.replaceAll("\\s+", " ").matches(".*100 records sent, .* ms 99\\.9th\\. .*"), text);
+            // If the terminal had to wrap the summary, its lines wouldn't end after a comma.
+            String text = terminal.lines();
+            assertTrue(
+                    text.replace(",\n", ", ")
+                            .lines()
+                            .anyMatch(line -> line.matches("100 records sent, .* ms 99\\.9th\\.")),
+                    text);
             assertTrue(text.lines().anyMatch(line -> line.matches("latency, ms +count +avg .* max")), text);
         } finally {
             TestCluster.deleteTopics(List.of(TOPIC));

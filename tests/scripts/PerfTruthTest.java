@@ -22,21 +22,21 @@ import support.TestCluster;
 @Order(71)
 @Tag("slow")
 class PerfTruthTest {
-    private static PerfTest stubbed(KnownProducer stub, StringWriter err, String... args) {
-        PerfTest perf = new PerfTest() {
-            @Override
-            public Producer<byte[], byte[]> producer(Properties properties) {
-                return stub;
-            }
-
-            @Override
-            public void requireTopic(Properties properties) {}
-        };
-        return perf.common.configure(perf, new PrintWriter(err), event -> {}, List.of(args));
+    private static PerfTest.Summary measure(KnownProducer stub, String line) throws Exception {
+        return TestLoads.measure(TestLoads.stubbed(stub, null), line);
     }
 
-    private static PerfTest stubbed(KnownProducer stub, String line) {
-        return stubbed(stub, new StringWriter(), line.split(" "));
+    private static int run(KnownProducer stub, StringWriter err, String line) {
+        return TestLoads.run(TestLoads.stubbed(stub, null), TestCluster.quiet(), new PrintWriter(err), line.split(" "));
+    }
+
+    private static KnownProducer failingThreeInTen() {
+        return new KnownProducer(-1, null) {
+            @Override
+            public Exception failure(int i) {
+                return i % 10 < 3 ? new RecordTooLargeException("no") : null;
+            }
+        };
     }
 
     /** The client says "Failed to allocate 80 bytes within the configured max blocking time 60000 ms." */
@@ -50,7 +50,7 @@ class PerfTruthTest {
         };
         StringWriter err = new StringWriter();
         String line = "--topic t --num-records 5 --throughput 1000 --record-size 10 -b localhost:1";
-        assertEquals(16, stubbed(stub, err, line.split(" ")).call());
+        assertEquals(16, run(stub, err, line));
         String first = "(?s)The first timeout occurred after a send had waited \\d+\\.\\d s\\.\n.*";
         assertTrue(err.toString().matches(first), err.toString());
         String all = "Every send failed (5 with an acknowledgement timeout). There is no response from localhost:1.\n";
@@ -79,7 +79,7 @@ class PerfTruthTest {
         };
 
         String line = "--topic t --num-records 5 --throughput 1000 --record-size 10 -b localhost:1";
-        assertEquals(0, stubbed(stub, err, line.split(" ")).call(), "" + err);
+        assertEquals(0, run(stub, err, line), "" + err);
         assertTrue(err.toString().contains(explanation), "" + err);
     }
 
@@ -90,8 +90,7 @@ class PerfTruthTest {
     @Test
     void knownDelaysAreMeasured() throws Exception {
         KnownProducer stub = new KnownProducer(-1, null);
-        PerfTest.Summary s = stubbed(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10")
-                .measure();
+        PerfTest.Summary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
 
         stub.service(1000).assertMeasured(s.service(), "service");
         stub.response(1000).assertMeasured(s.response(), "response");
@@ -103,8 +102,7 @@ class PerfTruthTest {
     @Test
     void whatABlockedSendHeldUpIsInTheResponseTime() throws Exception {
         KnownProducer stub = new KnownProducer(500, Duration.ofSeconds(1));
-        PerfTest.Summary s = stubbed(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10")
-                .measure();
+        PerfTest.Summary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
 
         stub.response(1000).assertMeasured(s.response(), "response");
         stub.service(1000).assertMeasured(s.service(), "service");
@@ -118,16 +116,24 @@ class PerfTruthTest {
         for (boolean blocked : List.of(true, false)) {
             PerfTest.Summary s = oneSecondWithResponseTime(Duration.ofMillis(blocked ? 500 : 3));
             for (String text : List.of("p95=400ms", "p95=0.4s", "p95=400000us", "avg=100ms")) {
-                PerfTest.Objective o = new PerfTest.Objective.Reader().convert(text);
-                assertEquals(blocked, o.missed(s) != null, text + ", blocked: " + blocked + ", " + o.value(s));
+                PerfTest.Objective o = new PerfTest.ObjectiveParser().convert(text);
+                assertEquals(blocked, o.missed(s).isPresent(), text + ", blocked: " + blocked + ", " + o.value(s));
             }
+            assertNull(new PerfTest.ObjectiveParser()
+                    .convert("service-p90=100ms")
+                    .missed(s)
+                    .orElse(null));
             assertNull(
-                    new PerfTest.Objective.Reader().convert("service-p90=100ms").missed(s));
-            assertNull(new PerfTest.Objective.Reader().convert("failed=0").missed(s));
+                    new PerfTest.ObjectiveParser().convert("failed=0").missed(s).orElse(null));
+            assertNotNull(new PerfTest.ObjectiveParser()
+                    .convert("throughput=5000")
+                    .missed(s)
+                    .orElse(null));
             assertNotNull(
-                    new PerfTest.Objective.Reader().convert("throughput=5000").missed(s));
-            assertNotNull(
-                    new PerfTest.Objective.Reader().convert("e2e-p50=1s").missed(s),
+                    new PerfTest.ObjectiveParser()
+                            .convert("e2e-p50=1s")
+                            .missed(s)
+                            .orElse(null),
                     "what was not measured was not kept");
         }
     }
@@ -143,18 +149,10 @@ class PerfTruthTest {
 
     @Test
     void failedSendsAreTimedApart() throws Exception {
-        KnownProducer stub = new KnownProducer(-1, null) {
-            @Override
-            public Exception failure(int i) {
-                return i % 10 < 3 ? new RecordTooLargeException("no") : null;
-            }
-        };
+        String load = "--topic t --num-records 100 --throughput 1000 --record-size 10 --warmup-records 51";
         StringWriter err = new StringWriter();
-        PerfTest.Summary s = stubbed(
-                        stub,
-                        err,
-                        "--topic t --num-records 100 --throughput 1000 --record-size 10 --warmup-records 51".split(" "))
-                .measure();
+        run(failingThreeInTen(), err, load);
+        PerfTest.Summary s = measure(failingThreeInTen(), load);
         assertEquals(
                 List.of(70L, 30L, 70L, 70L),
                 List.of(
@@ -173,14 +171,16 @@ class PerfTruthTest {
                         .count(),
                 err.toString());
         for (PerfTest.Summary judged : List.of(s, s.steady()))
-            assertNotNull(new PerfTest.Objective.Reader().convert("failed=0").missed(judged));
+            assertNotNull(new PerfTest.ObjectiveParser()
+                    .convert("failed=0")
+                    .missed(judged)
+                    .orElse(null));
     }
 
     @Test
     void keysAreAsAsked() throws Exception {
         KnownProducer stub = new KnownProducer(-1, null);
-        stubbed(stub, "--topic t --num-records 20000 --throughput -1 --record-size 100 --keys 100")
-                .measure();
+        measure(stub, "--topic t --num-records 20000 --throughput -1 --record-size 100 --keys 100");
         Map<String, Long> keys = stub.records.stream()
                 .collect(Collectors.groupingBy(r -> new String(r.key(), UTF_8), Collectors.counting()));
         assertEquals(100, keys.size());
@@ -190,7 +190,7 @@ class PerfTruthTest {
 
     @Test
     void durationEndsTheRun() throws Exception {
-        PerfTest perf = stubbed(new KnownProducer(-1, null), "--topic t --duration 1s --throughput 1 --record-size 1");
+        PerfTest.Connector perf = TestLoads.stubbed(new KnownProducer(-1, null), null);
         String load = "--topic t --duration 1s --throughput 500 --record-size 10 --json --reporting-interval 100";
 
         long startNanos = System.nanoTime();
@@ -228,7 +228,7 @@ class PerfTruthTest {
                 return super.send(record, callback);
             }
         };
-        PerfTest.Summary s = stubbed(stub, load + " --hdr-log " + log).measure();
+        PerfTest.Summary s = measure(stub, load + " --hdr-log " + log);
 
         for (PerfTest.Kind kind : List.of(PerfTest.Kind.SERVICE, PerfTest.Kind.RESPONSE)) {
             boolean service = kind == PerfTest.Kind.SERVICE;

@@ -61,32 +61,15 @@ public class PerfVerdictTest {
         return consumer;
     }
 
-    public static PerfTest stubbed(Producer<byte[], byte[]> producer, MockConsumer<byte[], byte[]> consumer) {
-        return new PerfTest() {
-            @Override
-            public Producer<byte[], byte[]> producer(Properties properties) {
-                return producer;
-            }
-
-            @Override
-            org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties properties) {
-                return consumer;
-            }
-
-            @Override
-            public void requireTopic(Properties properties) {}
-        };
-    }
-
     /** Runs perf with clients of a test's own. */
-    public static TestCluster.Run run(PerfTest perf, String args) {
+    public static TestCluster.Run run(PerfTest.Connector perf, String args) {
         return TestCluster.run(
-                (out, err, words) -> perf.common.run(perf, out, err, words),
+                (out, err, words) -> TestLoads.run(perf, out, err, words),
                 args.trim().split(" +"));
     }
 
     private static TestCluster.Run run(OnePartition producer, String args) {
-        return run(stubbed(producer, consumer()), args);
+        return run(TestLoads.stubbed(producer, consumer()), args);
     }
 
     /** A record may still be late, which looks the same as a loss. */
@@ -106,7 +89,7 @@ public class PerfVerdictTest {
     @Test
     void whatHasConnectedIsClosedWhenAnotherClientCannot() {
         List<OnePartition> producers = new ArrayList<>();
-        PerfTest perf = new PerfTest() {
+        PerfTest.Connector perf = new TestLoads.Offline() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 producers.add(new OnePartition() {
@@ -118,9 +101,6 @@ public class PerfVerdictTest {
                 });
                 return producers.get(producers.size() - 1);
             }
-
-            @Override
-            public void requireTopic(Properties properties) {}
         };
         assertEquals(10, run(perf, LOAD + "--producers 3").code());
         assertEquals(3, producers.stream().filter(MockProducer::closed).count());
@@ -166,12 +146,11 @@ public class PerfVerdictTest {
                 return super.send(record, callback);
             }
         };
-        PerfTest perf = stubbed(stub, null);
+        PerfTest.Connector perf = TestLoads.stubbed(stub, null);
         String load = "--topic t --duration 1s --throughput 1e12 --record-size 10";
-        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of(load.split(" ")));
 
-        Histogram response =
-                assertTimeoutPreemptively(TestCluster.PATIENCE, perf::measure).response();
+        Histogram response = assertTimeoutPreemptively(TestCluster.PATIENCE, () -> TestLoads.measure(perf, load))
+                .response();
 
         double end = response.getMaxValue() / 1e3;
         assertEquals(1_000_000_000_000L, response.getTotalCount());
@@ -186,11 +165,8 @@ public class PerfVerdictTest {
     /** One of two producers is blocked: its share of the warm-up counts as warm-up. */
     @Test
     void whatCouldNotBeSentIsCountedInItsPhase() throws Exception {
-        PerfTest perf = new PerfTest() {
+        PerfTest.Connector perf = new TestLoads.Offline() {
             private int producers;
-
-            @Override
-            public void requireTopic(Properties properties) {}
 
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
@@ -206,15 +182,9 @@ public class PerfVerdictTest {
                 };
             }
         };
-        PerfTest.Summary s = perf.common
-                .configure(
-                        perf,
-                        TestCluster.quiet(),
-                        event -> {},
-                        List.of(("--topic t --duration 1s --throughput 20000 --record-size 10 --producers 2"
-                                        + " --warmup-records 6001")
-                                .split(" ")))
-                .measure();
+        PerfTest.Summary s = TestLoads.measure(
+                perf,
+                "--topic t --duration 1s --throughput 20000 --record-size 10 --producers 2 --warmup-records 6001");
         assertEquals(
                 List.of(20_000L, 13_999L),
                 List.of(s.response().getTotalCount(), s.steady().response().getTotalCount()));

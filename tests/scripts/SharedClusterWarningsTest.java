@@ -107,7 +107,7 @@ class SharedClusterWarningsTest {
 
     @Test
     void warnsAboutAutoCreatedTopicAndPrintsDeleteCommand() {
-        PerfTest perf = new PerfTest() {
+        PerfTest.Connector perf = new PerfTest.Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KnownServer(1_000, 0);
@@ -118,7 +118,7 @@ class SharedClusterWarningsTest {
         };
 
         TestCluster.Run run = TestCluster.run(
-                (out, err, args) -> perf.common.run(perf, out, err, args),
+                (out, err, args) -> TestLoads.run(perf, out, err, args),
                 TestCluster.with(loadOptions, "--topic", "ordrs"));
 
         assertEquals(Cli.OK, run.code(), run.toString());

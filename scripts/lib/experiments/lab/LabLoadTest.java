@@ -2,10 +2,13 @@ package scripts.lib.experiments.lab;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.PerfTest;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClientHints;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 
@@ -38,7 +41,7 @@ public final class LabLoadTest {
         journal.ask("load.question");
 
         PerfTest.Summary summary = send(topic, records);
-        journal.line(summary.line(""));
+        journal.line(PerfTest.Formats.summaryLine(summary, ""));
         if (summary.failed() > 0) {
             journal.say("load.failed", summary.failed());
         }
@@ -51,18 +54,21 @@ public final class LabLoadTest {
     }
 
     private PerfTest.Summary send(String topic, long records) throws Exception {
-        PerfTest perf = new PerfTest();
-        perf.common.embed(perf, cluster.common.err, journal::record);
-        perf.common.connectTo(cluster.common.options.bootstrapServer, cluster.common.options.commandConfig);
-        perf.numRecords = records;
-        perf.throughput = UNTHROTTLED;
-        perf.load.topic = topic;
-        perf.load.recordSize = PerfTest.Sizes.of(RECORD_BYTES);
-        perf.load.commandProperties = PRODUCER_PROPERTIES;
-        perf.hdrLog = folder.file(LATENCY_LOG);
-        perf.ledgerFile = folder.file(LEDGER).toFile();
+        Cli.Common connection = cluster.connection("perf", cluster.common.err, journal::record);
+        PerfTest.Clients clients = connection.clients(PerfTest.Clients::new);
+        clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
 
-        PerfTest.Summary summary = perf.measure();
+        PerfTest.Settings settings = settings(topic, records);
+        var events = new PerfTest.Events(clients, connection.options.commandConfig, settings.pace(), connection::say) {
+            @Override
+            protected void emit(String type, Map<String, Object> fields) {
+                connection.emit(type, fields);
+            }
+        };
+
+        PerfTest.Summary summary = new PerfTest.LoadTest(new PerfTest.Connector(), clients, settings, events)
+                .measure()
+                .summary();
         if (summary.interrupted()) {
             throw new InterruptedException();
         }
@@ -70,5 +76,14 @@ public final class LabLoadTest {
             throw new Cli.Exit(Cli.ALL_FAILED, journal.text("load.nothing"));
         }
         return summary;
+    }
+
+    private PerfTest.Settings settings(String topic, long records) {
+        var recording = new PerfTest.Recording(
+                PerfTest.Recording.DEFAULT.interval(),
+                Optional.of(folder.file(LATENCY_LOG)),
+                Optional.of(folder.file(LEDGER)));
+        var pace = new PerfTest.Pace(UNTHROTTLED, records, PerfTest.Pace.FOREVER, 0, Optional.empty());
+        return new PerfTest.Settings(PerfTest.Workload.of(topic, RECORD_BYTES), pace, recording);
     }
 }

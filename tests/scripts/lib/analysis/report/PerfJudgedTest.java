@@ -19,6 +19,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.PerfTest;
 import scripts.PerfVerdictTest;
+import scripts.TestLoads;
 import support.KnownProducer;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -33,7 +34,7 @@ class PerfJudgedTest {
     private static final String LOAD = "--topic t --throughput 1000 --record-size 10 ";
 
     private static TestCluster.Run run(Producer<byte[], byte[]> producer, String args) {
-        return PerfVerdictTest.run(PerfVerdictTest.stubbed(producer, null), args);
+        return PerfVerdictTest.run(TestLoads.stubbed(producer, null), args);
     }
 
     private static double recordsPerSec(String line) {
@@ -160,11 +161,9 @@ class PerfJudgedTest {
         }
     }
 
-    private static PerfTest.Summary interrupted(Silent producer, StringWriter said, String args) throws Exception {
-        PerfTest perf = PerfVerdictTest.stubbed(producer, null);
-        perf.common.configure(
-                perf, new PrintWriter(said), event -> {}, List.of(args.trim().split(" +")));
-        FutureTask<PerfTest.Summary> run = new FutureTask<>(perf::measure);
+    private static PerfTest.Summary interrupted(Silent producer, String args) throws Exception {
+        PerfTest.Connector perf = TestLoads.stubbed(producer, null);
+        FutureTask<PerfTest.Summary> run = new FutureTask<>(() -> TestLoads.measure(perf, args));
         Thread thread = new Thread(run);
         thread.start();
         producer.awaitSilence();
@@ -183,7 +182,6 @@ class PerfJudgedTest {
                 Silent producer = new Silent(100, blocks);
                 PerfTest.Summary s = interrupted(
                         producer,
-                        new StringWriter(),
                         "--topic t --num-records 100000000 --record-size 10 --throughput " + rate + " --hdr-log "
                                 + log);
                 assertEquals(100, s.records(), what + ": only what was acknowledged is a record");
@@ -202,16 +200,16 @@ class PerfJudgedTest {
                                 .getTotalCount(),
                         what + ": and in the log");
                 long left = producer.left.size();
-                assertEquals(left, s.fields().getOrDefault("outstanding", left), what);
+                assertEquals(left, PerfTest.Formats.fields(s).getOrDefault("outstanding", left), what);
             }
     }
 
     @Test
     void whatIsOutstandingIsSaid() throws Exception {
         Silent producer = new Silent(100, false);
-        PerfTest perf = PerfVerdictTest.stubbed(producer, null);
+        PerfTest.Connector perf = TestLoads.stubbed(producer, null);
         StringWriter out = new StringWriter(), err = new StringWriter();
-        FutureTask<Integer> run = new FutureTask<>(() -> perf.common.run(
+        FutureTask<Integer> run = new FutureTask<>(() -> TestLoads.run(
                 perf, new PrintWriter(out), new PrintWriter(err), (LOAD + "--num-records 1000000").split(" +")));
         Thread thread = new Thread(run);
         thread.start();

@@ -32,7 +32,7 @@ class LoadLedgerTest {
     }
 
     private LoadChecker written(PerfTest.Ledger ledger) throws Exception {
-        ledger.write(Map.of("failed", 0, "unresolved", 0, "untilMs", 1000));
+        ledger.finish(new PerfTest.Ledger.End(0, 0, 1000));
         return read().values().iterator().next();
     }
 
@@ -166,10 +166,10 @@ class LoadLedgerTest {
         PerfTest.Ledger ledger = perf(false);
         PerfTest.Ledger.Part part = ledger.part();
         for (long offset = 0; offset < 10; offset++) part.acknowledged(0, offset);
-        ledger.write(null);
+        ledger.checkpoint();
         assertTrue(text().contains("\"last\":9,") && !text().contains("\"end\""), text());
         for (long offset = 10; offset < 20; offset++) part.acknowledged(0, offset);
-        ledger.write(null);
+        ledger.checkpoint();
         LoadChecker ranges = read().get("t");
         assertFalse(ranges.producersEnded());
         log(ranges, 30, LongStream.range(0, 20).toArray());
@@ -183,7 +183,7 @@ class LoadLedgerTest {
         assertEquals("{\"ledger\":2}\n", Files.readString(file));
         Files.delete(file);
         requireReplaceable(file);
-        perf(false).write(null);
+        perf(false).checkpoint();
         assertTrue(text().startsWith("{\"ranges\":1,"), text());
         requireReplaceable(file);
     }
@@ -312,7 +312,7 @@ class LoadLedgerTest {
         PerfTest.Ledger.Part part = ledger.part(), other = ledger.part();
         for (long offset = 0; offset < 1000; offset++) part.acknowledged(0, offset);
         for (long offset = 500; offset < 1200; offset++) part.acknowledged(0, offset);
-        ledger.write(null);
+        ledger.checkpoint();
         LoadChecker interim = read().get("t");
         for (long offset = 1200; offset < 1500; offset++) other.acknowledged(0, offset);
         LoadChecker ranges = written(ledger);

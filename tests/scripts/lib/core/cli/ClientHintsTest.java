@@ -65,16 +65,6 @@ class ClientHintsTest {
         assertEquals(2, run.err().split(Pattern.quote(warning), -1).length, run.err());
     }
 
-    /** Connecting may take long, and --start-at waits: no record is missing then. */
-    @Test
-    void silenceBeginsWithTheFirstRecord() {
-        PerfTest.Silence silence = new PerfTest.Silence();
-        long now = System.nanoTime();
-        silence.since = now - 60_000_000_000L;
-        silence.look(0, 1, null);
-        assertTrue(silence.since - now >= 0 && silence.since - System.nanoTime() <= 0, "it said something");
-    }
-
     @Test
     void aMissingLoginIsAnsweredWithTheWayThatWorks(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(

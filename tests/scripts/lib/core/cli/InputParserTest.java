@@ -135,7 +135,7 @@ class InputParserTest {
             sparseFile.setLength(maxBytes + 1);
         }
 
-        Exception error = assertThrows(IOException.class, () -> PerfTest.entries(file.toPath(), "\n"));
+        Exception error = assertThrows(IOException.class, () -> PerfTest.readPayloads(file.toPath(), "\n"));
 
         assertEquals("the file is larger than " + (maxBytes >> 20) + " MB", error.getMessage());
     }
@@ -162,6 +162,6 @@ class InputParserTest {
 
     /** Runs in the child JVM, and prints the number of payloads in a file. */
     public static void main(String... args) throws IOException {
-        System.out.print(PerfTest.entries(Path.of(args[0]), "\r?\n").length);
+        System.out.print(PerfTest.readPayloads(Path.of(args[0]), "\r?\n").length);
     }
 }

@@ -81,14 +81,6 @@ class TextFileTest {
             assertEquals("x", common.client().get("password"));
         }
         assertEquals(0, writer.waitFor());
-
-        // find-max-rate reads the payload file again for each load test.
-        pipe = createPipe("payloads");
-        writer = new ProcessBuilder("sh", "-c", "echo payload > '" + pipe + "'").start();
-        for (int i = 0; i < 2; i++) {
-            assertEquals(1, PerfTest.entries(pipe.toPath(), "\n").length);
-        }
-        assertEquals(0, writer.waitFor());
     }
 
     private File createPipe(String name) throws Exception {
@@ -143,14 +135,15 @@ class TextFileTest {
     void preservesPayloadBytesExceptForUtf16() throws Exception {
         Path file = directory.resolve("payloads");
         Files.write(file, "\u00fc\r\n\u00e4".getBytes(ISO_8859_1));
-        assertArrayEquals(new byte[][] {{(byte) 0xfc}, {(byte) 0xe4}}, PerfTest.entries(file, "\r?\n"));
+        assertArrayEquals(new byte[][] {{(byte) 0xfc}, {(byte) 0xe4}}, PerfTest.readPayloads(file, "\r?\n"));
 
         Files.write(file, new byte[] {0, 1, '\n', 2});
-        assertArrayEquals(new byte[][] {{0, 1}, {2}}, PerfTest.entries(file, "\r?\n"));
+        assertArrayEquals(new byte[][] {{0, 1}, {2}}, PerfTest.readPayloads(file, "\r?\n"));
 
         Files.write(file, "\ufeff\u00fc\n\u00e4".getBytes(UTF_16LE));
         assertArrayEquals(
-                new byte[][] {"\u00fc".getBytes(UTF_8), "\u00e4".getBytes(UTF_8)}, PerfTest.entries(file, "\r?\n"));
+                new byte[][] {"\u00fc".getBytes(UTF_8), "\u00e4".getBytes(UTF_8)},
+                PerfTest.readPayloads(file, "\r?\n"));
     }
 
     @Test

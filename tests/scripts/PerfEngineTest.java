@@ -1,0 +1,122 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.junit.jupiter.api.Test;
+import scripts.PerfTest.Kind;
+import scripts.PerfTest.Pace;
+import scripts.PerfTest.Summary;
+
+/** Tests the engine of perf without a command line, and the table of its latencies. */
+class PerfEngineTest {
+    private static final int RECORD_BYTES = 1_000;
+    private static final int UNLIMITED = -1;
+    private static final PerfTest.Listener QUIET = new PerfTest.Listener() {};
+
+    private long sends;
+
+    private final MockProducer<byte[], byte[]> producer = new MockProducer<>() {
+        @Override
+        public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+            sends++;
+            callback.onCompletion(null, null);
+            return null;
+        }
+    };
+
+    private Summary measure(Pace pace, PerfTest.Listener listener) throws Exception {
+        var workload = PerfTest.Workload.of("t", RECORD_BYTES);
+        var recording = new PerfTest.Recording(Duration.ofMillis(1), Optional.empty(), Optional.empty());
+        var settings = new PerfTest.Settings(workload, pace, recording);
+        var clients = new PerfTest.Clients(new Properties(), Duration.ofMinutes(1), "the mock");
+        return new PerfTest.LoadTest(TestLoads.stubbed(producer, null), clients, settings, listener)
+                .measure()
+                .summary();
+    }
+
+    /** Acknowledgements keep arriving while each interval ends. */
+    @Test
+    void anIntervalCountsTheBytesOfExactlyItsRecords() throws Exception {
+        List<Summary> intervals = new ArrayList<>();
+        var listener = new PerfTest.Listener() {
+            @Override
+            public void onInterval(PerfTest.Interval interval) throws InterruptedException {
+                intervals.add(interval.summary());
+                if (intervals.size() == 20) {
+                    throw new InterruptedException();
+                }
+            }
+        };
+
+        Summary run = measure(new Pace(UNLIMITED, Long.MAX_VALUE, Pace.FOREVER, 0, Optional.empty()), listener);
+
+        intervals.forEach(interval -> assertEquals(interval.records() * RECORD_BYTES, interval.bytes()));
+        assertEquals(List.of(sends, sends * RECORD_BYTES), List.of(run.records(), run.bytes()));
+        assertTrue(run.interrupted());
+    }
+
+    @Test
+    void separatesTheWarmupFromTheSteadyState() throws Exception {
+        Summary run = measure(new Pace(10_000, 100, Pace.FOREVER, 30, Optional.empty()), QUIET);
+
+        assertEquals(100, run.latencies().count(Kind.RESPONSE));
+        assertEquals(70, run.steady().records());
+        assertEquals(70 * RECORD_BYTES, run.steady().bytes());
+    }
+
+    @Test
+    void sendsNothingIfItConnectsAfterTheStart() {
+        Pace late = new Pace(UNLIMITED, 1, Pace.FOREVER, 0, Optional.of(Instant.EPOCH));
+
+        var exit = assertThrows(PerfTest.Exit.class, () -> measure(late, QUIET));
+
+        assertEquals(PerfTest.USAGE, exit.code);
+        assertTrue(exit.getMessage().contains("passed while perf was connecting"), exit.getMessage());
+        assertEquals(0, sends);
+        assertTrue(producer.closed());
+    }
+
+    /** Connecting may take long, but no record is waiting during that time. */
+    @Test
+    void reportsEachSilenceOnceAndOnlyWhileRecordsWait() {
+        long second = Duration.ofSeconds(1).toNanos();
+        var silence = new PerfTest.Silence();
+
+        assertFalse(silence.hasBegun(60 * second, 0, 1));
+        assertFalse(silence.hasBegun(64 * second, 0, 1));
+        assertTrue(silence.hasBegun(65 * second, 0, 1));
+        assertFalse(silence.hasBegun(75 * second, 0, 1));
+        assertFalse(silence.hasBegun(76 * second, 1, 1));
+        assertFalse(silence.hasBegun(90 * second, 1, 1));
+        assertTrue(silence.hasBegun(95 * second, 1, 2));
+    }
+
+    @Test
+    void theTableStaysAlignedAndInventsNoFigures() {
+        var latencies = new PerfTest.Latencies(Kind.SERVICE, Kind.RESPONSE, Kind.FAILED);
+        latencies.get(Kind.RESPONSE).recordValueWithCount(12_345_000, 1_000_000_000);
+        latencies.get(Kind.FAILED).recordValue(1_500);
+
+        assertEquals(
+                List.of(
+                        "latency, ms       count     avg     p50     p95     p99   p99.9  p99.99     max",
+                        "service               0       -       -       -       -       -       -       -",
+                        "response     1000000000   12341   12345   12345   12345   12345   12345   12345",
+                        "failed                1    1.50    1.50    1.50    1.50    1.50    1.50    1.50"),
+                PerfTest.Formats.table(latencies));
+    }
+}

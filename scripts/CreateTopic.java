@@ -587,8 +587,7 @@ public class CreateTopic implements Callable<Integer> {
 
     // ---- The output ----
 
-    record TopicEvent(
-            String topic, boolean created, Map<String, String> configs, List<Partition> partitions, long ms) {}
+    record TopicEvent(String topic, boolean created, Map<String, String> configs, List<?> partitions, long ms) {}
 
     private final class Report implements Listener {
         private final List<ReadyTopic> ready = new ArrayList<>();
@@ -598,7 +597,8 @@ public class CreateTopic implements Callable<Integer> {
             boolean isCreated = topic.origin == Origin.CREATED;
             output.say(
                     "%s. All replicas were in sync after %d ms.", outcome(topic.name, topic.origin), topic.elapsedMs);
-            output.emit("topic", new TopicEvent(topic.name, isCreated, configs, topic.partitions, topic.elapsedMs));
+            var rows = topic.partitions.stream().map(Report::fields).toList();
+            output.emit("topic", new TopicEvent(topic.name, isCreated, configs, rows, topic.elapsedMs));
             ready.add(topic);
 
             boolean isDefault = topicArguments.isEmpty() && topicOption.isEmpty();
@@ -628,6 +628,12 @@ public class CreateTopic implements Callable<Integer> {
         @Override
         public void onFurtherRejection(RuntimeException rejection) {
             output.say(rejection.getMessage());
+        }
+
+        /** Jackson would mistake the record's accessor isr() for the getter of a property "r". */
+        private static Map<String, Object> fields(Partition p) {
+            return new TreeMap<>(
+                    Map.of("partition", p.partition, "leader", p.leader, "replicas", p.replicas, "isr", p.isr));
         }
 
         private static String outcome(String topic, Origin origin) {
@@ -673,7 +679,7 @@ public class CreateTopic implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+    public static class Exit extends RuntimeException implements IntSupplier {
         public final int code;
 
         public Exit(int code, String message) {
@@ -681,8 +687,9 @@ public class CreateTopic implements Callable<Integer> {
             this.code = code;
         }
 
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
         @Override
-        public int getExitCode() {
+        public int getAsInt() {
             return code;
         }
     }
@@ -1058,8 +1065,8 @@ public class CreateTopic implements Callable<Integer> {
     public static final class Failures {
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) {
-                return new Exit(exit.getExitCode(), e.getMessage());
+            if (e instanceof IntSupplier exit) {
+                return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
@@ -1192,7 +1199,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-        private static Optional<String> decodeUnicode(byte[] bytes) {
+        static Optional<String> decodeUnicode(byte[] bytes) {
             String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);

@@ -2307,7 +2307,7 @@ public class PerfTest implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+    public static class Exit extends RuntimeException implements IntSupplier {
         public final int code;
 
         public Exit(int code, String message) {
@@ -2315,8 +2315,9 @@ public class PerfTest implements Callable<Integer> {
             this.code = code;
         }
 
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
         @Override
-        public int getExitCode() {
+        public int getAsInt() {
             return code;
         }
     }
@@ -2467,6 +2468,7 @@ public class PerfTest implements Callable<Integer> {
             Properties config = propertiesWith(overrides);
             config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
             int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
             config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
             config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
@@ -2528,7 +2530,7 @@ public class PerfTest implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
-        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
             if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -2553,6 +2555,9 @@ public class PerfTest implements Callable<Integer> {
         public Clients clientsFor(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
+            // Kafka ignores the case of the protocol, and the spaces around it.
+            UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+            properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
             return new Clients(properties, timeout, clusterName());
         }
 
@@ -2748,7 +2753,7 @@ public class PerfTest implements Callable<Integer> {
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
         public static Socket connect(Node node, int timeoutMs) throws IOException {
-            IOException refusal = null;
+            IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
@@ -2757,10 +2762,11 @@ public class PerfTest implements Callable<Integer> {
                     return socket;
                 } catch (IOException e) {
                     socket.close();
-                    refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                    // A refusal proves that the host is up, so it outweighs an address without a route.
+                    failure = e instanceof ConnectException ? e : failure;
                 }
             }
-            throw refusal;
+            throw failure;
         }
     }
 
@@ -2768,12 +2774,12 @@ public class PerfTest implements Callable<Integer> {
     public static final class Failures {
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) {
-                return new Exit(exit.getExitCode(), e.getMessage());
+            if (e instanceof IntSupplier exit) {
+                return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
-                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+                return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -2787,7 +2793,8 @@ public class PerfTest implements Callable<Integer> {
         }
 
         public static Exit unreachable(String cluster, String problem) {
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+            String readable = problem.replace("NotAfter:", "the certificate expired on");
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
         }
 
         static Exit invalidProperties(Throwable e) {
@@ -2800,18 +2807,19 @@ public class PerfTest implements Callable<Integer> {
 
         /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
         public static String reason(Throwable e) {
-            if (e.getCause() != null) {
-                return reason(e.getCause());
-            }
-
-            String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            Throwable root = rootCause(e);
+            String message = root instanceof FileSystemException file ? file.getReason() : root.getMessage();
+            String kind = root.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
             String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
             return message == null ? words : message;
         }
 
         private static String describe(Throwable e) {
-            return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+            return rootCause(e).getClass().getSimpleName() + ": " + rootCause(e).getMessage();
+        }
+
+        static Throwable rootCause(Throwable e) {
+            return e.getCause() == null ? e : rootCause(e.getCause());
         }
     }
 
@@ -2824,7 +2832,7 @@ public class PerfTest implements Callable<Integer> {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        private static final String BYTE_ORDER_MARK = "\ufeff";
+        public static final String BYTE_ORDER_MARK = "\ufeff";
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
@@ -2900,7 +2908,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-        private static Optional<String> decodeUnicode(byte[] bytes) {
+        static Optional<String> decodeUnicode(byte[] bytes) {
             String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
@@ -3244,6 +3252,8 @@ public class PerfTest implements Callable<Integer> {
         public int run(PrintWriter out, PrintWriter err, String... args) {
             output.out = out;
             output.err = err;
+            commandLine.setOut(out).setErr(err);
+
             Thread worker = Thread.currentThread();
             CompletableFuture<Void> finished = new CompletableFuture<>();
             Thread onCtrlC = new Thread(() -> {
@@ -3256,7 +3266,7 @@ public class PerfTest implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -3335,12 +3345,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
+    /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
         public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
         public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
@@ -3372,17 +3377,13 @@ public class PerfTest implements Callable<Integer> {
             return isTty;
         }
 
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
         /**
          * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
          * terminals or, in newer Java versions, neither of them.
          */
         static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
+            // On Windows, "test" would start any test.exe in the current directory.
+            if (File.separatorChar != '/') {
                 return false;
             }
 

@@ -1143,14 +1143,14 @@ public class ResilientProducer implements Callable<Integer> {
         private static final int MIN_STALL_RECORDS = 3;
 
         private final Settings settings;
-        private final BiConsumer<String, Object> sink;
+        private final EventSink sink;
 
         /** The common pool might start a thread for each event. */
         private final Executor thread = new ThreadPoolExecutor(0, 1, 1, SECONDS, new LinkedBlockingQueue<>());
 
         private volatile CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
 
-        public Events(Settings settings, BiConsumer<String, Object> sink) {
+        public Events(Settings settings, EventSink sink) {
             this.settings = settings;
             this.sink = sink;
         }
@@ -1162,7 +1162,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public void onStart() {
-            emit(
+            sink.emit(
                     "producer",
                     new ProducerEvent("start", settings.identity.producerId, settings.topic, null, null, null));
         }
@@ -1177,11 +1177,11 @@ public class ResilientProducer implements Callable<Integer> {
                 Long offset = r.offsetOrNull();
                 var event = new SendErrorEvent(
                         r.seq, r.attempt, outcome, topic, r.partition, offset, r.latencyUs, r.producer, type, text);
-                emit("send-error", event);
+                sink.emit("send-error", event);
             } else if (r.outcome == Outcome.ACKNOWLEDGED) {
                 var ack =
                         new AckEvent(r.seq, r.attempt, outcome, topic, r.partition, r.offset, r.latencyUs, r.producer);
-                emit("ack", ack);
+                sink.emit("ack", ack);
             }
         }
 
@@ -1191,7 +1191,7 @@ public class ResilientProducer implements Callable<Integer> {
             long ms = gap.length.toMillis();
             if (ms >= MIN_STALL_MS && ms >= MIN_STALL_RECORDS * 1000 / settings.pace.recordsPerSecond) {
                 String from = gap.from.toString();
-                emit("stall", new StallEvent(settings.topic, gap.partition, from, ms, phase == Phase.ENDED));
+                sink.emit("stall", new StallEvent(settings.topic, gap.partition, from, ms, phase == Phase.ENDED));
             }
         }
 
@@ -1203,12 +1203,10 @@ public class ResilientProducer implements Callable<Integer> {
         @Override
         public void onEnd(Summary s) throws Exception {
             String id = settings.identity.producerId;
-            emit("producer", new ProducerEvent("end", id, settings.topic, s.acknowledged, s.failed, s.indeterminate));
+            sink.emit(
+                    "producer",
+                    new ProducerEvent("end", id, settings.topic, s.acknowledged, s.failed, s.indeterminate));
             lastWrite.get();
-        }
-
-        private void emit(String type, Record event) {
-            sink.accept(type, event);
         }
     }
 
@@ -1381,7 +1379,7 @@ public class ResilientProducer implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+    public static class Exit extends RuntimeException implements IntSupplier {
         public final int code;
 
         public Exit(int code, String message) {
@@ -1389,8 +1387,9 @@ public class ResilientProducer implements Callable<Integer> {
             this.code = code;
         }
 
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
         @Override
-        public int getExitCode() {
+        public int getAsInt() {
             return code;
         }
     }
@@ -1500,6 +1499,7 @@ public class ResilientProducer implements Callable<Integer> {
             Properties config = propertiesWith(overrides);
             config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
 
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
             int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
             config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
             config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
@@ -1561,7 +1561,7 @@ public class ResilientProducer implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
-        /** Completes the options from the lab's home. Call this only once, because the file may be a pipe. */
+        /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
             if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
@@ -1586,6 +1586,9 @@ public class ResilientProducer implements Callable<Integer> {
         public Clients clientsFor(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
+            // Kafka ignores the case of the protocol, and the spaces around it.
+            UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
+            properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
             return new Clients(properties, timeout, clusterName());
         }
 
@@ -1781,7 +1784,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
         public static Socket connect(Node node, int timeoutMs) throws IOException {
-            IOException refusal = null;
+            IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
@@ -1790,23 +1793,29 @@ public class ResilientProducer implements Callable<Integer> {
                     return socket;
                 } catch (IOException e) {
                     socket.close();
-                    refusal = e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());
+                    // A refusal proves that the host is up, so it outweighs an address without a route.
+                    failure = e instanceof ConnectException ? e : failure;
                 }
             }
-            throw refusal;
+            throw failure;
         }
+    }
+
+    /** Receives a script's events. The fields come from a record or a map. */
+    public interface EventSink {
+        void emit(String type, Object fields);
     }
 
     /** Gives each exception its exit code and a message for the user. */
     public static final class Failures {
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) {
-                return new Exit(exit.getExitCode(), e.getMessage());
+            if (e instanceof IntSupplier exit) {
+                return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
-                return unreachable(cluster, reason(e).replace("NotAfter:", "the certificate expired on"));
+                return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
@@ -1820,7 +1829,8 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         public static Exit unreachable(String cluster, String problem) {
-            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + problem + ".");
+            String readable = problem.replace("NotAfter:", "the certificate expired on");
+            return new Exit(UNREACHABLE, "Cannot connect to Kafka at " + cluster + ": " + readable + ".");
         }
 
         static Exit invalidProperties(Throwable e) {
@@ -1833,18 +1843,19 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Returns the root cause's message. Without one, its class gives the reason, as in "no such file". */
         public static String reason(Throwable e) {
-            if (e.getCause() != null) {
-                return reason(e.getCause());
-            }
-
-            String message = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
-            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            Throwable root = rootCause(e);
+            String message = root instanceof FileSystemException file ? file.getReason() : root.getMessage();
+            String kind = root.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
             String words = kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
             return message == null ? words : message;
         }
 
         private static String describe(Throwable e) {
-            return e.getCause() == null ? e.getClass().getSimpleName() + ": " + e.getMessage() : describe(e.getCause());
+            return rootCause(e).getClass().getSimpleName() + ": " + rootCause(e).getMessage();
+        }
+
+        static Throwable rootCause(Throwable e) {
+            return e.getCause() == null ? e : rootCause(e.getCause());
         }
     }
 
@@ -1857,7 +1868,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        private static final String BYTE_ORDER_MARK = "\ufeff";
+        public static final String BYTE_ORDER_MARK = "\ufeff";
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
@@ -1933,7 +1944,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-        private static Optional<String> decodeUnicode(byte[] bytes) {
+        static Optional<String> decodeUnicode(byte[] bytes) {
             String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
@@ -2384,6 +2395,8 @@ public class ResilientProducer implements Callable<Integer> {
         public int run(PrintWriter out, PrintWriter err, String... args) {
             output.out = out;
             output.err = err;
+            commandLine.setOut(out).setErr(err);
+
             Thread worker = Thread.currentThread();
             CompletableFuture<Void> finished = new CompletableFuture<>();
             Thread onCtrlC = new Thread(() -> {
@@ -2396,7 +2409,7 @@ public class ResilientProducer implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
-                int code = commandLine.setOut(out).setExpandAtFiles(false).execute(expanded);
+                int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -2475,12 +2488,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
+    /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
         public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
         public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
@@ -2512,17 +2520,13 @@ public class ResilientProducer implements Callable<Integer> {
             return isTty;
         }
 
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
         /**
          * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
          * terminals or, in newer Java versions, neither of them.
          */
         static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
+            // On Windows, "test" would start any test.exe in the current directory.
+            if (File.separatorChar != '/') {
                 return false;
             }
 

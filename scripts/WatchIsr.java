@@ -1097,7 +1097,7 @@ public class WatchIsr implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+    public static class Exit extends RuntimeException implements IntSupplier {
         public final int code;
 
         public Exit(int code, String message) {
@@ -1105,8 +1105,9 @@ public class WatchIsr implements Callable<Integer> {
             this.code = code;
         }
 
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
         @Override
-        public int getExitCode() {
+        public int getAsInt() {
             return code;
         }
     }
@@ -1600,8 +1601,8 @@ public class WatchIsr implements Callable<Integer> {
     public static final class Failures {
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof CommandLine.IExitCodeGenerator exit) {
-                return new Exit(exit.getExitCode(), e.getMessage());
+            if (e instanceof IntSupplier exit) {
+                return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof AuthenticationException) {
@@ -1734,7 +1735,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-        private static Optional<String> decodeUnicode(byte[] bytes) {
+        static Optional<String> decodeUnicode(byte[] bytes) {
             String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
@@ -2083,12 +2084,7 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /**
-     * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
-     * of a writer that another script supplies is unknown.
-     *
-     * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
-     */
+    /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
 
         private final String fileDescriptor;
@@ -2118,17 +2114,13 @@ public class WatchIsr implements Callable<Integer> {
             return isTty;
         }
 
-        /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-        static boolean hasUnixTools() {
-            return File.separatorChar == '/';
-        }
-
         /**
          * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
          * terminals or, in newer Java versions, neither of them.
          */
         static boolean isTty(String fileDescriptor) {
-            if (!hasUnixTools()) {
+            // On Windows, "test" would start any test.exe in the current directory.
+            if (File.separatorChar != '/') {
                 return false;
             }
 

@@ -224,8 +224,7 @@ class OursOutputTest {
             OursTest.file(out.resolve(name), "theirs");
             FailoverMatrix matrix = new FailoverMatrix();
             matrix.common.configure(matrix, TestCluster.quiet(), event -> {}, List.of("--out", out.toString()));
-            assertEquals(
-                    12, assertThrows(Cli.Exit.class, matrix::readFolder, name).getExitCode());
+            assertEquals(12, assertThrows(Cli.Exit.class, matrix::readFolder, name).code);
             assertEquals(Map.of(name, "theirs"), OursTest.snapshot(out));
         }
     }

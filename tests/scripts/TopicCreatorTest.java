@@ -139,6 +139,14 @@ class TopicCreatorTest {
     }
 
     @Test
+    void theEventListsTheIsr() {
+        String event = TestCluster.run(CreateTopic::run, "a", "--json", "-b", brokers.address())
+                .out();
+
+        assertTrue(event.contains("\"isr\":[1,2,3]"), event);
+    }
+
+    @Test
     void noMessageInterruptsTheTable() {
         StringWriter notebookCell = new StringWriter();
         PrintWriter both = new PrintWriter(notebookCell, true);

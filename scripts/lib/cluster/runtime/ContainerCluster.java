@@ -93,7 +93,7 @@ public class ContainerCluster extends ExperimentCluster {
         try {
             compose("up", "-d", "--no-recreate", "--wait");
         } catch (Cli.Exit e) {
-            throw new Cli.Exit(e.getExitCode(), e.getMessage() + " Run 'docker logs kafka01' for details.");
+            throw new Cli.Exit(e.code, e.getMessage() + " Run 'docker logs kafka01' for details.");
         }
         report.accept(words.text("containers.up", (System.nanoTime() - began) / 1e9));
     }

@@ -1,6 +1,6 @@
 package scripts.lib.core.cli;
 
-import picocli.CommandLine;
+import java.util.function.IntSupplier;
 
 /** The exit codes. A standalone script gets the members of this class as its own. */
 public class ExitCodes {
@@ -17,7 +17,7 @@ public class ExitCodes {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+    public static class Exit extends RuntimeException implements IntSupplier {
         public final int code;
 
         public Exit(int code, String message) {
@@ -25,8 +25,9 @@ public class ExitCodes {
             this.code = code;
         }
 
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
         @Override
-        public int getExitCode() {
+        public int getAsInt() {
             return code;
         }
     }

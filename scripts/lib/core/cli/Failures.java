@@ -5,16 +5,16 @@ import static scripts.lib.core.cli.ExitCodes.*;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Locale;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.*;
-import picocli.CommandLine;
 
 /** Gives each exception its exit code and a message for the user. */
 public final class Failures {
     /** The name of the cluster appears in the message if the connection to it has failed. */
     public static Exit toExit(Throwable e, String cluster) {
-        if (e instanceof CommandLine.IExitCodeGenerator exit) {
-            return new Exit(exit.getExitCode(), e.getMessage());
+        if (e instanceof IntSupplier exit) {
+            return new Exit(exit.getAsInt(), e.getMessage());
         } else if (e instanceof InterruptedException) {
             return new Exit(INTERRUPTED, "Interrupted.");
         } else if (e instanceof AuthenticationException) {

@@ -4,7 +4,6 @@ package scripts.lib.core.cli;
 
 import static java.util.stream.Collectors.*;
 
-import java.lang.annotation.Annotation;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.AnnotatedElement;
@@ -107,7 +106,11 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
             } else if (option.usageHelp() || option.versionHelp()) {
                 title = COMMON_GROUP;
             } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
+                if (element.isAnnotationPresent(Group.class)) {
+                    titles.put(
+                            member.getDeclaringClass(),
+                            element.getAnnotation(Group.class).value());
+                }
                 title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
             }
 
@@ -130,21 +133,6 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
                 return mixin.getValue().userObject() instanceof Output
                         ? Optional.of(COMMON_GROUP)
                         : mixinTitle(mixin.getValue(), option).or(() -> own);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
-    private static Optional<String> groupTitle(AnnotatedElement option) {
-        for (Annotation annotation : option.getAnnotations()) {
-            Class<?> type = annotation.annotationType();
-            if (type.getName().endsWith("HelpLayout$Group")) {
-                try {
-                    return Optional.of((String) type.getMethod("value").invoke(annotation));
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("Cannot read " + annotation, e);
-                }
             }
         }
         return Optional.empty();

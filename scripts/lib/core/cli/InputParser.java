@@ -98,7 +98,7 @@ public final class InputParser {
     }
 
     /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-    private static Optional<String> decodeUnicode(byte[] bytes) {
+    static Optional<String> decodeUnicode(byte[] bytes) {
         String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
         String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
         return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);

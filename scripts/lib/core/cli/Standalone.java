@@ -2,7 +2,7 @@ package scripts.lib.core.cli;
 
 import java.time.Duration;
 import java.util.Properties;
-import picocli.CommandLine.IExitCodeGenerator;
+import java.util.function.IntSupplier;
 import scripts.lib.core.cli.ExitCodes.Exit;
 
 /**
@@ -29,8 +29,8 @@ public final class Standalone {
         try {
             return call.run();
         } catch (RuntimeException e) {
-            if (e instanceof IExitCodeGenerator exit) {
-                throw (Exit) new Exit(exit.getExitCode(), e.getMessage()).initCause(e);
+            if (e instanceof IntSupplier exit) {
+                throw (Exit) new Exit(exit.getAsInt(), e.getMessage()).initCause(e);
             }
             throw e;
         }

@@ -8,12 +8,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.function.*;
 
-/**
- * The stdout or stderr of this process. Only these writers can be recognized as terminals, because the destination
- * of a writer that another script supplies is unknown.
- *
- * <p>Each standalone script has its own copy of this class. The copies recognize each other by a JDK interface.
- */
+/** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
 public final class StandardStream extends PrintWriter implements BooleanSupplier {
     public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
     public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
@@ -45,17 +40,13 @@ public final class StandardStream extends PrintWriter implements BooleanSupplier
         return isTty;
     }
 
-    /** Returns false on Windows, where "test" would start any test.exe in the current directory. */
-    static boolean hasUnixTools() {
-        return File.separatorChar == '/';
-    }
-
     /**
      * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
      * terminals or, in newer Java versions, neither of them.
      */
     static boolean isTty(String fileDescriptor) {
-        if (!hasUnixTools()) {
+        // On Windows, "test" would start any test.exe in the current directory.
+        if (File.separatorChar != '/') {
             return false;
         }
 

@@ -134,7 +134,7 @@ class ReportInputTest {
         for (String mark : List.of("marked", "not marked")) {
             Cli.Exit refused =
                     assertThrows(Cli.Exit.class, () -> new MatrixFolder(matrix, MatrixKind.PRODUCERS).claim(), mark);
-            assertEquals(Cli.REFUSED, refused.getExitCode());
+            assertEquals(Cli.REFUSED, refused.code);
             Files.deleteIfExists(matrix.resolve(".kraft-lab"));
         }
     }

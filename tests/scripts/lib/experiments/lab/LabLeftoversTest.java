@@ -111,7 +111,7 @@ class LabLeftoversTest {
         try {
             TestCluster.await("the other lab", () -> other.text().contains("begun"));
             Cli.Exit refused = assertThrows(Cli.Exit.class, () -> new LabFolder(run, LabRun.FILES).claim(EN));
-            assertEquals(12, refused.getExitCode());
+            assertEquals(12, refused.code);
             String who = " is in use by a lab that writes to " + run + " (pid "
                     + other.process().pid() + ")";
             assertTrue(refused.getMessage().startsWith("The directory " + run + who), refused.getMessage());

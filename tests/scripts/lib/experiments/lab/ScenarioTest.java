@@ -226,7 +226,7 @@ class ScenarioTest {
             })
     void whatIsWrongIsRefusedWithItsLine(String line, String why) {
         Cli.Exit e = assertThrows(Cli.Exit.class, () -> read("# first\n\nprobe\n" + line));
-        assertEquals(2, e.getExitCode());
+        assertEquals(2, e.code);
         assertTrue(e.getMessage().startsWith("f, line 4: " + why), e.getMessage());
         assertTrue(e.getMessage().matches("(?s)[^\n]+[.]"), e.getMessage());
     }

@@ -2878,6 +2878,7 @@ public class KillNode implements Callable<Integer> {
 
         private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
             var options = new ArrayList<>(group.options());
+            options.removeIf(option -> option.hidden());
             StringBuilder subgroups = new StringBuilder();
             group.mixins().forEach((name, mixin) -> {
                 if (isHeading(name)) {

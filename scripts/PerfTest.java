@@ -537,12 +537,18 @@ public class PerfTest implements Callable<Integer> {
         private long prepare() throws Exception {
             try {
                 connect();
-                // A full disk should fail the run now, and not at its end.
+                if (pace.startAt.isPresent()) {
+                    awaitStart(pace.startAt.get());
+                }
+
+                // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
                 ledger.ifPresent(Ledger::checkpoint);
 
                 // The time that the threads need to start must not count as latency.
                 long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
-                long leadMs = pace.startAt.isPresent() ? awaitStart(pace.startAt.get()) : threadStartMs;
+                long leadMs = pace.startAt
+                        .map(start -> Math.max(0, start.toEpochMilli() - System.currentTimeMillis()))
+                        .orElse(threadStartMs);
                 long startNanos = System.nanoTime() + MILLISECONDS.toNanos(leadMs);
                 long startMs = System.currentTimeMillis() + leadMs;
 
@@ -590,15 +596,14 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Sleeps until shortly before the start, as a busy machine wakes up late. Returns the milliseconds left. */
-        private long awaitStart(Instant start) throws InterruptedException {
+        /** Sleeps until shortly before the start, so that the threads are ready in time. */
+        private void awaitStart(Instant start) throws InterruptedException {
             // A machine that started late would silently reduce the combined load.
             long waitMs = Duration.between(Instant.now(), start).toMillis();
             refuse(waitMs < 0, "--start-at " + start + " passed while perf was connecting. Choose a later time.");
 
             listener.onWaiting(start);
             Thread.sleep(Math.max(0, waitMs - WAKE_UP_MARGIN_MS));
-            return Math.max(0, Duration.between(Instant.now(), start).toMillis());
         }
 
         private void start(Worker worker) {
@@ -795,13 +800,19 @@ public class PerfTest implements Callable<Integer> {
 
     // ---- The engine: measuring ----
 
-    /** The kinds of latency. A send is unanswered if it had no outcome when the run was interrupted. */
+    /** The kinds of latency. */
     public enum Kind {
+        /** From send() to the acknowledgement. */
         SERVICE,
+        /** From the time at which the record was due to the acknowledgement. */
         RESPONSE,
+        /** Until a consumer has read the record. */
         E2E,
+        /** The commit of a transaction. */
         COMMIT,
+        /** Until a send has failed. */
         FAILED,
+        /** Until the run was interrupted, for a send without an outcome. */
         UNANSWERED;
 
         final String tag = name().toLowerCase(Locale.ROOT);
@@ -2069,7 +2080,8 @@ public class PerfTest implements Callable<Integer> {
 
             List<String> fileErrors = new ArrayList<>(result.fileErrors);
             if (measurement.percentiles != null) {
-                tryWriting(() -> run.latencies.forEach(this::writePercentiles)).ifPresent(fileErrors::add);
+                run.latencies.forEach((kind, us) ->
+                        tryWriting(() -> writePercentiles(kind, us)).ifPresent(fileErrors::add));
             }
             List<String> missed = missedObjectives(run.withoutWarmup());
             fileErrors.forEach(messages);
@@ -3107,6 +3119,7 @@ public class PerfTest implements Callable<Integer> {
 
         private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
             var options = new ArrayList<>(group.options());
+            options.removeIf(option -> option.hidden());
             StringBuilder subgroups = new StringBuilder();
             group.mixins().forEach((name, mixin) -> {
                 if (isHeading(name)) {

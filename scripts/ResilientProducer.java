@@ -747,6 +747,7 @@ public class ResilientProducer implements Callable<Integer> {
         FAILED,
         INDETERMINATE;
 
+        /** The ledger stores this value. See docs/reference/checks.md. */
         final String label = name().toLowerCase(Locale.ROOT);
 
         static Outcome of(long offset, Throwable error, Moment moment) {
@@ -754,6 +755,7 @@ public class ResilientProducer implements Callable<Integer> {
                 // With acks=0, the client reports success without an offset.
                 return offset < 0 ? INDETERMINATE : ACKNOWLEDGED;
             } else if (error instanceof AuthorizationException) {
+                // A denied first try wasn't written. After a retry, an earlier try may have been.
                 return moment == Moment.AFTER_RETRY ? INDETERMINATE : FAILED;
             }
 
@@ -1098,13 +1100,14 @@ public class ResilientProducer implements Callable<Integer> {
     private Clients connect(Delivery delivery) {
         Consumer<String> warnings = output::say;
         Clients clients = connection.resolve(warnings);
-        Properties properties = delivery.toProperties(clients);
-        ClientHints.checkSpelling(properties, warnings);
+        ClientHints.checkSpelling(delivery.toProperties(clients), warnings);
 
-        // A producer property may have changed the address that is announced.
-        connection.clientsFor(properties);
+        // The admin client must reach the same cluster as the producer.
+        Map<String, String> reach = new HashMap<>(delivery.overrides);
+        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
+        Clients effective = connection.clientsFor(clients.propertiesWith(reach));
         connection.announceCluster(warnings);
-        return clients;
+        return effective;
     }
 
     // ---- The output ----
@@ -1224,7 +1227,8 @@ public class ResilientProducer implements Callable<Integer> {
         private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
         private CompletableFuture<?> stallNotice = stallCause;
         private volatile Exception lastError;
-        private volatile Reading latest;
+        private volatile long lastAckNanos;
+        private volatile long acknowledgedCount;
         private Reading start;
         private Reading printed;
 
@@ -1251,7 +1255,7 @@ public class ResilientProducer implements Callable<Integer> {
         public void onStart() {
             super.onStart();
             start = new Reading(0, System.nanoTime());
-            latest = start;
+            lastAckNanos = start.nanos;
             printed = start;
             if (producer.acks.equals("0")) {
                 output.say(
@@ -1264,6 +1268,8 @@ public class ResilientProducer implements Callable<Integer> {
             super.onResult(result);
             if (result.error != null) {
                 lastError = result.error;
+            } else if (result.outcome == Outcome.ACKNOWLEDGED) {
+                lastAckNanos = System.nanoTime();
             }
 
             if (printsEachRecord) {
@@ -1280,7 +1286,7 @@ public class ResilientProducer implements Callable<Integer> {
         public void onStall(Stall stall) {
             String wait = seconds(stall.longestWait);
             if (stall.phase == Phase.ONGOING) {
-                String notice = "A record has waited " + wait + " for its acknowledgement. The client is still trying.";
+                String notice = "Writes stalled: a partition acknowledged no record for at least " + wait + ".";
                 Supplier<String> search = () -> " " + ClientHints.explainSilence(clients);
                 stallCause = CompletableFuture.supplyAsync(search, task -> new Thread(task).start());
                 stallNotice = stallCause.exceptionally(e -> "").thenAccept(cause -> output.say(notice + cause));
@@ -1302,9 +1308,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public boolean onProgress(long acknowledged) {
-            if (acknowledged > latest.acknowledged) {
-                latest = new Reading(acknowledged, System.nanoTime());
-            }
+            acknowledgedCount = acknowledged;
             if (printed.ageSeconds() >= 1) {
                 printTotal();
             }
@@ -1312,7 +1316,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private void printTotal() {
-            long total = latest.acknowledged;
+            long total = acknowledgedCount;
             if (!printsEachRecord && total > printed.acknowledged) {
                 long perSecond = Math.round((total - printed.acknowledged) / printed.ageSeconds());
                 output.print("Sent: " + total + " (" + perSecond + " a second)");
@@ -1353,7 +1357,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** A full buffer is a TimeoutException too, and has the same cause. */
         private String explain(Exception error) {
             if (error instanceof TimeoutException) {
-                return String.format(Locale.ROOT, "no acknowledgement for %.1f s", latest.ageSeconds());
+                double silence = (System.nanoTime() - lastAckNanos) / 1e9;
+                return String.format(Locale.ROOT, "no acknowledgement for %.1f s", silence);
             }
             boolean isDenied =
                     error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
@@ -2143,6 +2148,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
             var options = new ArrayList<>(group.options());
+            options.removeIf(option -> option.hidden());
             StringBuilder subgroups = new StringBuilder();
             group.mixins().forEach((name, mixin) -> {
                 if (isHeading(name)) {

@@ -42,6 +42,14 @@ class ClientPropertiesTest {
         assertEquals("SASL_SSL", common.client().getProperty("security.protocol"));
     }
 
+    @Test
+    void aProducerPropertyChoosesTheClusterForAllClients() {
+        TestCluster.Run run = TestCluster.run(
+                ResilientProducer::run, "-b", "localhost:1", "--command-property", "bootstrap.servers=localhost:2");
+
+        assertTrue(run.err().startsWith("Cannot connect to Kafka at localhost:2:"), run.err());
+    }
+
     /** The file is read as that of the option is, which wins. */
     @Test
     void aVariableNamesTheFile(@TempDir Path folder) throws Exception {

@@ -160,13 +160,15 @@ class OursOutputTest {
                 p -> Files.createSymbolicLink(p, OursTest.file(temp.resolve("linked"), "")))) {
             plant.in(begun);
             Map<String, String> before = OursTest.snapshot(temp);
-            assertThrows(ResilientProducer.Exit.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
+            var writer = new ResilientProducer.LedgerWriter();
+            assertEquals(Cli.USAGE, assertThrows(ResilientProducer.Exit.class, () -> writer.open(ledger, "x")).code);
             assertEquals(before, OursTest.snapshot(temp));
             Files.delete(begun);
         }
         for (String theirs : List.of("theirs", "{\"level\":\"info\"}\n")) {
             OursTest.file(ledger, theirs);
-            assertThrows(ResilientProducer.Exit.class, () -> new ResilientProducer.LedgerWriter().open(ledger, "x"));
+            var writer = new ResilientProducer.LedgerWriter();
+            assertEquals(Cli.USAGE, assertThrows(ResilientProducer.Exit.class, () -> writer.open(ledger, "x")).code);
             assertEquals(theirs, Files.readString(ledger));
         }
         assertFalse(Files.exists(begun), "nothing was begun");

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import scripts.PerfTest.Kind;
 import scripts.PerfTest.Pace;
 import scripts.PerfTest.Summary;
@@ -28,6 +31,7 @@ class PerfEngineTest {
     private static final PerfTest.Listener QUIET = new PerfTest.Listener() {};
 
     private long sends;
+    private Optional<Path> ledger = Optional.empty();
 
     private final MockProducer<byte[], byte[]> producer = new MockProducer<>() {
         @Override
@@ -40,7 +44,7 @@ class PerfEngineTest {
 
     private Summary measure(Pace pace, PerfTest.Listener listener) throws Exception {
         var workload = PerfTest.Workload.of("t", RECORD_BYTES);
-        var recording = new PerfTest.Recording(Duration.ofMillis(1), Optional.empty(), Optional.empty());
+        var recording = new PerfTest.Recording(Duration.ofMillis(1), Optional.empty(), ledger);
         var settings = new PerfTest.Settings(workload, pace, recording);
         var clients = new PerfTest.Clients(new Properties(), Duration.ofMinutes(1), "the mock");
         return new PerfTest.LoadTest(TestLoads.stubbed(producer, null), clients, settings, listener)
@@ -79,7 +83,9 @@ class PerfEngineTest {
     }
 
     @Test
-    void sendsNothingIfItConnectsAfterTheStart() {
+    void sendsNothingIfItConnectsAfterTheStart(@TempDir Path directory) throws Exception {
+        String earlierRun = PerfTest.Ledger.BEGINNING + "1}\n";
+        ledger = Optional.of(Files.writeString(directory.resolve("ledger"), earlierRun));
         Pace late = new Pace(UNLIMITED, 1, Pace.FOREVER, 0, Optional.of(Instant.EPOCH));
 
         var exit = assertThrows(PerfTest.Exit.class, () -> measure(late, QUIET));
@@ -87,6 +93,7 @@ class PerfEngineTest {
         assertEquals(PerfTest.USAGE, exit.code);
         assertTrue(exit.getMessage().contains("passed while perf was connecting"), exit.getMessage());
         assertEquals(0, sends);
+        assertEquals(earlierRun, Files.readString(ledger.get()));
         assertTrue(producer.closed());
     }
 

@@ -32,6 +32,7 @@ class PerfScreenTest {
                             .anyMatch(line -> line.matches("100 records sent, .* ms 99\\.9th\\.")),
                     text);
             assertTrue(text.lines().anyMatch(line -> line.matches("latency, ms +count +avg .* max")), text);
+            assertTrue(text.lines().anyMatch(line -> line.startsWith("service ") && line.length() < 80), text);
         } finally {
             TestCluster.deleteTopics(List.of(TOPIC));
         }

@@ -116,7 +116,7 @@ class ResilientSenderTest {
 
         assertEquals(
                 List.of(
-                        "A record has waited 2.10 s for its acknowledgement. The client is still trying. Run"
+                        "Writes stalled: a partition acknowledged no record for at least 2.10 s. Run"
                                 + " './jbang watch-isr' to see which partitions are affected.",
                         "The stall has ended. The longest wait was 3.30 s. The summary excludes the 2.92 s before the"
                                 + " producer's first acknowledgement."),

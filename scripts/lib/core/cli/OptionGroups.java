@@ -15,6 +15,7 @@ public final class OptionGroups {
 
     private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
         var options = new ArrayList<>(group.options());
+        options.removeIf(option -> option.hidden());
         StringBuilder subgroups = new StringBuilder();
         group.mixins().forEach((name, mixin) -> {
             if (isHeading(name)) {

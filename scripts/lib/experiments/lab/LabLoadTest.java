@@ -57,6 +57,7 @@ public final class LabLoadTest {
         Cli.Common connection = cluster.connection("perf", cluster.common.err, journal::record);
         PerfTest.Clients clients = connection.clients(PerfTest.Clients::new);
         clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
+        ClientHints.checkSpelling(clients.properties(), connection::say);
 
         PerfTest.Settings settings = settings(topic, records);
         var events = new PerfTest.Events(clients, connection.options.commandConfig, settings.pace(), connection::say) {

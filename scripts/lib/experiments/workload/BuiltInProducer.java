@@ -26,6 +26,7 @@ import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClientHints;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -76,7 +77,10 @@ public final class BuiltInProducer implements ProducingClient {
         ResilientProducer.Settings settings = settings(overrides);
         var events = new ResilientProducer.Events(settings, connection::emit);
         connection.writer = events::writeLater;
-        producer = new ResilientProducer.Sender(connection.clients(ResilientProducer.Clients::new), settings, events);
+        ResilientProducer.Clients clients = connection.clients(ResilientProducer.Clients::new);
+        clients.properties().putAll(overrides);
+        ClientHints.checkSpelling(clients.properties(), connection::say);
+        producer = new ResilientProducer.Sender(clients, settings, events);
 
         long startNanos = System.nanoTime();
         produceTask = background.submit(this::produce);

@@ -596,7 +596,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Sleeps until shortly before the start, so that the threads are ready in time. */
+        /** Sleeps until shortly before the start, because a busy machine wakes up late. */
         private void awaitStart(Instant start) throws InterruptedException {
             // A machine that started late would silently reduce the combined load.
             long waitMs = Duration.between(Instant.now(), start).toMillis();

@@ -210,7 +210,7 @@ class ProbeTest {
         // What --all leaves, as its description says: the transactional id, and the internal topics, which the
         // comparison from here on has.
         Asked all = Asked.probe(null, "--all");
-        assertEquals(Map.of(0, "ok"), all.of("transaction"), all.toString());
+        assertEquals(Map.of(ProbeAnswer.NO_NODE, "ok"), all.of("transaction"), all.toString());
         TestCluster.await(
                 "the id of the real transaction",
                 () -> State.now().transactionalIds.equals(Set.of(Probe.MARK)));
@@ -254,7 +254,7 @@ class ProbeTest {
         assertEquals(0, TestCluster.killNode("" + dead).code());
         // At once: a join hangs until the dead node is fenced, and is completed then, when the probe would have gone.
         Asked early = Asked.probe(coordinatedBy(TestCluster.controller(), Instant.now()), "--check-timeout", "1s");
-        assertEquals(Map.of(0, "hangs"), early.of("group join"), early.toString());
+        assertEquals(Map.of(ProbeAnswer.NO_NODE, "hangs"), early.of("group join"), early.toString());
         nothingIsLeft(before);
         assertEquals(
                 0,

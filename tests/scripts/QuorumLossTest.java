@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.*;
 import org.junit.jupiter.api.*;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.probe.ProbeAnswer;
 import support.TestCluster;
 
 /** One loss of the quorum, and what scripts print of it: while two of three nodes are dead, and when they are back. */
@@ -119,11 +120,11 @@ class QuorumLossTest {
         late = ProbeTest.coordinatedBy(survivor, ProbeTest.LONG_AGO);
         ProbeTest.Asked asked = ProbeTest.Asked.probe(ProbeTest.coordinatedBy(survivor, Instant.now()));
         for (String q : List.of("describe cluster", "describe topics"))
-            assertEquals(Map.of(0, "ok"), asked.of(q), asked.toString());
+            assertEquals(Map.of(ProbeAnswer.NO_NODE, "ok"), asked.of(q), asked.toString());
         for (String q : List.of("metadata quorum", "create topic", "alter config"))
-            assertEquals(Map.of(0, "hangs"), asked.of(q), asked.toString());
+            assertEquals(Map.of(ProbeAnswer.NO_NODE, "hangs"), asked.of(q), asked.toString());
         for (String q : List.of("produce acks=1", "read committed"))
-            assertEquals(Map.of(0, "not-asked"), asked.of(q), asked.toString());
+            assertEquals(Map.of(ProbeAnswer.NO_NODE, "not-asked"), asked.of(q), asked.toString());
         assertEquals(
                 List.of("ok", "hangs"),
                 List.of(
@@ -149,7 +150,7 @@ class QuorumLossTest {
 
         ProbeTest.Asked all = ProbeTest.Asked.probe(late, "--all", "--check-timeout", "3s");
         for (String q : List.of("group join", "transaction"))
-            assertEquals(Map.of(0, "hangs"), all.of(q), all.toString());
+            assertEquals(Map.of(ProbeAnswer.NO_NODE, "hangs"), all.of(q), all.toString());
     }
 
     /** What a probe with --all requested does happen now, which shows why the others did not request it. */

@@ -431,13 +431,22 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
-    void anInstalledJBangDoesNotExpandTheFilesOfCrashTest() throws Exception {
+    void anInstalledJBangDoesNotExpandTheFilesOfOurCommands() throws Exception {
         Map<String, String> environment = new HashMap<>(withInstalledJBang("keeps-files"));
         environment.put("JAVA_HOME", "");
 
-        Ended ended = run(environment, "", link.toString(), "crash-test", "@options", "--", "java", "@own");
+        Path sharedBuild = Files.createDirectories(repo.resolve("scripts/all")).resolve("AllCommands.java");
+        Files.createFile(sharedBuild);
 
-        assertEquals("start script: crash-test@" + repo + " @@options -- java @@own", ended.out());
+        try {
+            for (String command : List.of("crash-test", "create-topic")) {
+                Ended ended = run(environment, "", link.toString(), command, "@options", "--", "java", "@own");
+
+                assertEquals("start script: " + command + "@" + repo + " @@options -- java @@own", ended.out());
+            }
+        } finally {
+            Files.delete(sharedBuild);
+        }
     }
 
     @Test

@@ -134,7 +134,7 @@ public class ScreenTest {
                 "in sync again",
                 s -> viewIsWhole(s) && s.contains("\nin-sync replicas 48 of 48 | URP 0 | offline 0 of 16\n"));
         assertTrue(
-                Pattern.compile("(?m)^[\\d:.]{12} broker " + victim + " left 16 ISRs \\| ")
+                Pattern.compile("(?m)^[\\d:.]{12} broker " + victim + " left 16 ISRs[\\s|]+in-sync replicas 32 of 48")
                         .matcher(terminal.lines())
                         .find(),
                 "the changes stand above: " + terminal.lines());

@@ -148,6 +148,8 @@ public class CreateTopic implements Callable<Integer> {
         Report report = new Report();
         try (Admin admin = clients.admin(Map.of())) {
             new Creator(admin, clients.protocol(), settings, report).create();
+        } catch (InterruptedException e) {
+            throw new Exit(INTERRUPTED, "Interrupted. That doesn't cancel the request to create the topics.");
         } finally {
             report.printTable(settings.topics);
         }
@@ -177,6 +179,7 @@ public class CreateTopic implements Callable<Integer> {
         /** The topics that exist, but aren't known to be in sync yet. */
         private final Map<String, Origin> pending = new LinkedHashMap<>();
 
+        private final Map<Node, Boolean> probedFollowers = new HashMap<>();
         private final long startNanos = System.nanoTime();
         private long deadlineMs;
 
@@ -215,9 +218,9 @@ public class CreateTopic implements Callable<Integer> {
 
             List<ReadyTopic> ready = new ArrayList<>();
             for (String name : List.copyOf(pending.keySet())) {
-                List<Partition> partitions =
-                        awaitInSync(name).stream().map(Partition::of).toList();
-                ReadyTopic topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs());
+                List<TopicPartitionInfo> found = awaitInSync(name);
+                var partitions = found.stream().map(Partition::of).toList();
+                var topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs(), silentFollowers(found));
                 ready.add(topic);
                 listener.onReady(topic);
                 deadlineMs = elapsedMs() + timeoutMs;
@@ -326,6 +329,15 @@ public class CreateTopic implements Callable<Integer> {
             }
             suspects.removeIf(broker -> !broker.isEmpty() && responds(broker));
             return ClusterNodes.ids(suspects);
+        }
+
+        /** A follower that has just died is in a new ISR too. It doesn't fail the command, as it may be firewalled. */
+        private List<Integer> silentFollowers(List<TopicPartitionInfo> partitions) {
+            Set<Node> followers = new TreeSet<>(Comparator.comparing(Node::id));
+            partitions.forEach(partition -> followers.addAll(partition.isr()));
+            partitions.forEach(partition -> followers.remove(partition.leader()));
+            followers.removeIf(node -> node.isEmpty() || probedFollowers.computeIfAbsent(node, any -> responds(node)));
+            return ClusterNodes.ids(followers);
         }
 
         private void checkExisting(String topic, Origin origin) throws InterruptedException {
@@ -524,7 +536,8 @@ public class CreateTopic implements Callable<Integer> {
         UNKNOWN
     }
 
-    public record ReadyTopic(String name, Origin origin, List<Partition> partitions, long elapsedMs) {}
+    public record ReadyTopic(
+            String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {}
 
     public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
         static Partition of(TopicPartitionInfo info) {
@@ -595,8 +608,11 @@ public class CreateTopic implements Callable<Integer> {
         @Override
         public void onReady(ReadyTopic topic) {
             boolean isCreated = topic.origin == Origin.CREATED;
-            output.say(
-                    "%s. All replicas were in sync after %d ms.", outcome(topic.name, topic.origin), topic.elapsedMs);
+            String state = topic.silentFollowers.isEmpty()
+                    ? "All replicas were in sync after " + topic.elapsedMs + " ms."
+                    : "The metadata shows a full ISR, but " + nodeList(topic.silentFollowers) + " can't be reached.";
+            output.say(outcome(topic.name, topic.origin) + ". " + state);
+
             var rows = topic.partitions.stream().map(Report::fields).toList();
             output.emit("topic", new TopicEvent(topic.name, isCreated, configs, rows, topic.elapsedMs));
             ready.add(topic);

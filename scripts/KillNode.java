@@ -240,7 +240,11 @@ public class KillNode implements Callable<Integer> {
             failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state));
         } else {
             injector.restore(failed, report);
-            injector.awaitResponses(noWait ? List.of() : nodes);
+            try {
+                injector.awaitResponses(noWait ? List.of() : nodes);
+            } catch (InterruptedException e) {
+                throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
+            }
             failed.forEach(node -> report.printResult(node, "restored", node.label()));
         }
     }
@@ -1102,7 +1106,7 @@ public class KillNode implements Callable<Integer> {
             }
 
             if (chosen.isEmpty()) {
-                String message = "Specify a node by its ID, name or role, such as 1 or controller. To use another"
+                String message = "Specify a node by its ID, name or role, such as 1, controller or all. To use another"
                         + " command's output, write $(COMMAND), or pipe it and write - as the node.";
                 throw new Exit(USAGE, message);
             }
@@ -1154,7 +1158,7 @@ public class KillNode implements Callable<Integer> {
                     return partition.leader().id();
                 }
             }
-            throw new Exit(USAGE, "'" + name + "' has no leader, or isn't a partition in the form TOPIC-NUMBER.");
+            throw new Exit(USAGE, "'" + name + "' isn't a partition in the form TOPIC-NUMBER, or has no leader.");
         }
 
         /** Host names come first, because the host kafka1 needn't run node 1. */

@@ -63,7 +63,8 @@ import picocli.CommandLine.TypeConversionException;
             "  URP      The under-replicated partitions, whose ISR lacks a replica.",
             "  ports    How each node reacts to a request. 'answers 2,3, refuses 1' means",
             "           that nodes 2 and 3 respond, and nothing listens on node 1's port.",
-            "           A 'silent' node doesn't respond, for example because it is paused."
+            "           A 'silent' node doesn't respond, for example because it is paused.",
+            "'controller not shown' means that there is one, but the query for it failed."
         })
 public class WatchIsr implements Callable<Integer> {
     @Option(names = "--once", description = "Print the current state and exit.")
@@ -980,7 +981,8 @@ public class WatchIsr implements Callable<Integer> {
         if (!before.equals(Snapshot.EMPTY)) {
             parts.removeAll(describeCluster(before));
         }
-        if (parts.isEmpty()) {
+        boolean doAllAnswer = now.nodesWith(Port.ANSWERS).size() == now.nodes.size();
+        if (parts.isEmpty() || doAllAnswer && before.nodesWith(Port.ANSWERS).size() < before.nodes.size()) {
             parts.add("ports: answers " + commas(now.nodesWith(Port.ANSWERS)));
         }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -136,6 +137,26 @@ class TopicCreatorTest {
         create(ANY_LAYOUT, listener, "new", "t");
 
         assertEquals(List.of("{new=CREATED, t=EXISTED} wait for [3]", "new", "t"), progress);
+    }
+
+    @Test
+    void aDeadFollowerInTheIsrIsReported() throws Exception {
+        brokers.onlyLeader = OptionalInt.of(1);
+        brokers.portOfThird = OptionalInt.of(1);
+
+        assertEquals(List.of(3), create(ANY_LAYOUT, topic -> {}, "new").get(0).silentFollowers());
+    }
+
+    @Test
+    void ctrlCSaysThatTheRequestStands() throws Exception {
+        brokers.fenced = Set.of(3);
+        brokers.isr = List.of(1, 2);
+        TestCluster.Child child =
+                TestCluster.child(CreateTopic.class, "new", "-b", brokers.address(), TestCluster.PATIENT);
+        TestCluster.await("the notice", () -> child.text().contains("node 3"));
+
+        assertEquals(Cli.INTERRUPTED, child.interrupt());
+        assertTrue(child.text().contains("doesn't cancel the request"), child.text());
     }
 
     @Test

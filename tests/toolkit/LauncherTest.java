@@ -439,7 +439,7 @@ class LauncherTest extends LauncherFixture {
         Files.createFile(sharedBuild);
 
         try {
-            for (String command : List.of("crash-test", "create-topic")) {
+            for (String command : List.of("crash-test", "tiny")) {
                 Ended ended = run(environment, "", link.toString(), command, "@options", "--", "java", "@own");
 
                 assertEquals("start script: " + command + "@" + repo + " @@options -- java @@own", ended.out());

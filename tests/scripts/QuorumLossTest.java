@@ -132,7 +132,8 @@ class QuorumLossTest {
                         asked.of("group coordinator").get(second)),
                 asked.toString());
         assertTrue(
-                asked.of("describe topics", 0).detail().endsWith("on silent nodes: frozen metadata"), asked.toString());
+                asked.of("describe topics", ProbeAnswer.NO_NODE).detail().endsWith("on silent nodes: frozen metadata"),
+                asked.toString());
 
         ProbeTest.Asked named = ProbeTest.Asked.probe(null, "--topic", ProbeTest.TOPIC, "--check-timeout", "3s");
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("produce acks=1"), named.toString());

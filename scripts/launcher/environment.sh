@@ -118,7 +118,7 @@ jbang_directory() {
   printf '%s' "${JBANG_DIR:-$(system_home)/.jbang}"
 }
 
-# Without this variable, a script assumes that it was started from JBang's catalog, and words its advice accordingly.
+# Without this variable, a script assumes that an installed JBang started it, and words its advice accordingly.
 export_launcher_path() {
   export KRAFT_LAB_LAUNCHER=$kl_self
 }

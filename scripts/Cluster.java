@@ -14,6 +14,8 @@ package scripts;
 import java.io.*;
 import java.io.PrintWriter;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -143,6 +145,7 @@ public class Cluster implements Callable<Integer> {
                 new RunData(cluster.local()).keep();
                 cluster.warnIfBatchingDiffers();
                 common.print(describe(up, cluster.local()));
+                suggestDashboard(cluster.local());
             }
             case DOWN -> common.print(Invocation.adapt(cluster.endUnused()));
             case DELETE -> common.print(cluster.deleteUnused());
@@ -161,6 +164,28 @@ public class Cluster implements Callable<Integer> {
         } else {
             log.print(lines, follow);
         }
+    }
+
+    /** Names the cluster in the command, unless the dashboard would find it anyway. */
+    private void suggestDashboard(LocalCluster cluster) {
+        if (common.json) {
+            return;
+        }
+
+        List<String> options = new ArrayList<>();
+        if (!cluster.dataDir.equals(NodesFolder.defaultDataDir())
+                || !Cli.clusterOfEnvironment(common.spec).isEmpty()) {
+            options.addAll(List.of("-b", cluster.shape().bootstrap(), "--data-dir", cluster.dataDir.toString()));
+            if (cluster.shape().security() != ClusterShape.Security.NONE) {
+                options.addAll(List.of(
+                        "--command-config",
+                        cluster.dataDir.resolve("client.properties").toString()));
+            }
+        }
+
+        // The line isn't wrapped, so that the command can be pasted.
+        common.err.println(
+                "To watch it in a browser, run: " + Invocation.adaptCommand(Invocation.command("dashboard", options)));
     }
 
     private String describe(EmbeddedCluster.Up up, LocalCluster cluster) {

@@ -13,8 +13,10 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,8 +46,8 @@ import scripts.lib.core.cli.StandardStream;
 @Command(
         name = "dashboard",
         header = {"./jbang dashboard", "./jbang dashboard runs/20261123-142300 --port 0"},
-        description = "Serves a live dashboard of the running cluster on 127.0.0.1 until you press Ctrl-C. The"
-                + " dashboard keeps working when the cluster loses its quorum.")
+        description = "Serves a live dashboard of the running cluster on 127.0.0.1 until you press Ctrl-C. It"
+                + " shows the brokers, the active controller and the topics, and keeps working without a quorum.")
 public class Dashboard implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
@@ -90,6 +92,10 @@ public class Dashboard implements Callable<Integer> {
             watch("cluster", Duration.ofSeconds(1), () -> watchCluster(runs.get(0)));
             watch("nodes", Duration.ofSeconds(3), this::watchNodes);
             watch("voters", Duration.ofMillis(500), this::watchVoters);
+            watch(
+                    "topics",
+                    Duration.ofMillis(500),
+                    () -> cluster.watchTopics(connect("topics", event -> {}).clients()));
         });
     }
 
@@ -104,7 +110,7 @@ public class Dashboard implements Callable<Integer> {
         return report;
     }
 
-    // ---- Three threads, none waiting for another ----
+    // ---- Each watch has its own thread, so that a slow request delays no other ----
 
     private interface Watch {
         void run() throws Exception;
@@ -141,8 +147,7 @@ public class Dashboard implements Callable<Integer> {
     }
 
     private void watchCluster(ReportRun run) throws Exception {
-        Cli.Common connection = Connection.of("watch-isr", nowhere(), run);
-        connection.connectTo(explicitAddress(), common.options.commandConfig);
+        Cli.Common connection = connect("watch-isr", run);
         connection.events = common.events;
 
         var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(250), false);
@@ -158,8 +163,7 @@ public class Dashboard implements Callable<Integer> {
 
     /** Watches processes or containers, if they are this machine's. */
     private void watchNodes() throws Exception {
-        Cli.Common connection = Connection.of("nodes", nowhere(), event -> {});
-        connection.connectTo(explicitAddress(), common.options.commandConfig);
+        Cli.Common connection = connect("nodes", event -> {});
         var access = new KillNode.Access(KillNode.RuntimeKind.AUTO, home.dataDir, null, null);
         KillNode.NodeRuntime runtime = new NodeControl(access, connection).runtime();
         while (true) {
@@ -175,11 +179,10 @@ public class Dashboard implements Callable<Integer> {
     }
 
     /** Unless the user chose the brokers, a script finds them itself, because the cluster may start later. */
-    private String explicitAddress() {
-        return common.options.hasExplicitAddress() ? common.options.bootstrapServer : null;
-    }
-
-    private static PrintWriter nowhere() {
-        return new PrintWriter(Writer.nullWriter());
+    private Cli.Common connect(String source, Consumer<Map<String, Object>> listener) {
+        Cli.Common connection = Connection.of(source, new PrintWriter(Writer.nullWriter()), listener);
+        String address = common.options.hasExplicitAddress() ? common.options.bootstrapServer : null;
+        connection.connectTo(address, common.options.commandConfig);
+        return connection;
     }
 }

@@ -50,6 +50,7 @@
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
 //SOURCES ../lib/analysis/report/CheckResults.java
+//SOURCES ../lib/analysis/report/ClusterOverview.java
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
@@ -333,6 +334,7 @@
 //SOURCES ../lib/cluster/health/QuorumQuery.java
 //SOURCES ../lib/cluster/health/QuorumSample.java
 //SOURCES ../lib/cluster/health/RestartForecast.java
+//SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java
@@ -1032,6 +1034,8 @@
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
+//FILES report/cluster-figures.js=../lib/analysis/report/web/cluster-figures.js
+//FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -1058,6 +1062,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
+//FILES report/topics.js=../lib/analysis/report/web/topics.js
 //FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt

@@ -21,6 +21,7 @@
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
 //SOURCES ../lib/analysis/report/CheckResults.java
+//SOURCES ../lib/analysis/report/ClusterOverview.java
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
@@ -96,6 +97,7 @@
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
+//SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/Cli.java
@@ -112,6 +114,7 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Messages.java
+//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
@@ -368,6 +371,8 @@
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
+//FILES report/cluster-figures.js=../lib/analysis/report/web/cluster-figures.js
+//FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -394,6 +399,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
+//FILES report/topics.js=../lib/analysis/report/web/topics.js
 //FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES transaction-messages.properties=../lib/checks/transactions/transaction-messages.properties
 //FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties

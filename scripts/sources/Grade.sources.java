@@ -145,6 +145,7 @@
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/page.css=../lib/analysis/report/web/page.css

@@ -26,6 +26,7 @@
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
 //SOURCES ../lib/analysis/report/CheckResults.java
+//SOURCES ../lib/analysis/report/ClusterOverview.java
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
@@ -266,6 +267,7 @@
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java
 //SOURCES ../lib/cluster/embedded/VoterChange.java
+//SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java
@@ -327,6 +329,7 @@
 //SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
+//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
@@ -575,6 +578,8 @@
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
+//FILES report/cluster-figures.js=../lib/analysis/report/web/cluster-figures.js
+//FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -601,6 +606,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
+//FILES report/topics.js=../lib/analysis/report/web/topics.js
 //FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt

@@ -354,6 +354,8 @@
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
+//FILES report/cluster-figures.js=../lib/analysis/report/web/cluster-figures.js
+//FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -380,6 +382,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
+//FILES report/topics.js=../lib/analysis/report/web/topics.js
 //FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES transaction-messages.properties=../lib/checks/transactions/transaction-messages.properties
 //FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties

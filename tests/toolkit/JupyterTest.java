@@ -60,7 +60,8 @@ class JupyterTest {
     void runsEveryCell() throws Exception {
         String executed = execute(ENGLISH, withSmallLoad(Files.readString(Repository.ROOT.resolve(ENGLISH))));
 
-        for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml")) {
+        for (String expected :
+                List.of("in-sync replicas 48 of 48", "http://127.0.0.1:", "exit code 11", "PASS: ", "image/svg+xml")) {
             assertTrue(executed.contains(expected), expected + " expected in " + executed);
         }
         assertFalse(

@@ -24,8 +24,14 @@ import support.TestCluster;
 @Tag("shell")
 @Tag("nightly")
 public class NotebookTest {
-    private static final List<String> PRINTED =
-            List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Stopped 3 nodes.");
+    private static final List<String> PRINTED = List.of(
+            "Up in ",
+            "in a browser, run: ",
+            "http://127.0.0.1:",
+            "48 of 48",
+            "exit code 11",
+            "PASS: ",
+            "Stopped 3 nodes.");
 
     /** In a new clone, JBang builds each of the notebook's commands first, which takes longer than running them. */
     @Test

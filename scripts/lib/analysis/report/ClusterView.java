@@ -17,6 +17,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.WatchIsr;
+import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
@@ -32,6 +33,7 @@ public final class ClusterView {
     private final Map<Integer, KillNode.Target> targets = new TreeMap<>();
     private final Map<String, Integer> leaders = new HashMap<>();
     private String runtime;
+    private TopicDetails topicDetails = TopicDetails.UNKNOWN;
     private QuorumInfo quorum;
     private Instant quorumAt = Instant.EPOCH;
 
@@ -39,6 +41,10 @@ public final class ClusterView {
         this.runtime = runtime;
         targets.clear();
         nodes.forEach(target -> targets.put(target.id(), target));
+    }
+
+    public synchronized void topicDetails(TopicDetails details) {
+        topicDetails = details;
     }
 
     public synchronized void voters(QuorumInfo quorum) {
@@ -89,6 +95,7 @@ public final class ClusterView {
         Map<String, Object> cluster = new LinkedHashMap<>();
         cluster.put("nodes", nodes);
         cluster.put("runtime", runtime);
+        cluster.put("overview", ClusterOverview.of(seen, topicDetails));
         addQuorum(cluster, seen, voters.isEmpty() ? seen.nodes().keySet() : voters.keySet());
         return cluster;
     }

@@ -10,17 +10,22 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.FindController;
 import scripts.KillNode;
 import scripts.WatchIsr;
+import scripts.lib.cluster.health.TopicDetails;
+import scripts.lib.core.cli.Clients;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
     private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1_500);
     private static final long QUORUM_POLL_INTERVAL_MS = 500;
+    private static final int TOPIC_TIMEOUT_MS = 5_000;
+    private static final long TOPIC_POLL_INTERVAL_MS = 2_000;
     private static final long REPUBLISH_INTERVAL_NANOS = 1_000_000_000L;
 
     private final ReportRun run;
     private final ClusterView view = new ClusterView();
     private Map<String, Object> publishedState = Map.of();
     private long publishedNanos;
+    private volatile WatchIsr.Snapshot latest;
 
     public LiveCluster(ReportRun run) {
         this.run = run;
@@ -28,6 +33,7 @@ public final class LiveCluster {
 
     /** Publishes a snapshot from {@code watch-isr}. An unchanged state is republished at most once a second. */
     public synchronized void publish(WatchIsr.Snapshot snapshot) {
+        latest = snapshot;
         Map<String, Object> state = view.forPage(snapshot);
         if (state.equals(publishedState) && System.nanoTime() - publishedNanos < REPUBLISH_INTERVAL_NANOS) {
             return;
@@ -53,6 +59,34 @@ public final class LiveCluster {
     /** Updates the list of processes or containers that run the nodes. */
     public void updateNodes(String runtime, List<KillNode.Target> nodes) {
         view.nodes(runtime, nodes);
+    }
+
+    /**
+     * Polls the topics' settings, offsets and sizes. It returns when a node changes its state, so that the caller starts
+     * over with a client that doesn't wait for a former leader.
+     */
+    public void watchTopics(Clients clients) throws InterruptedException {
+        WatchIsr.Snapshot first = latest;
+        if (first == null) {
+            return;
+        }
+
+        try (Admin admin = clients.adminAt("bootstrap.servers", clients.usableAddresses(), TOPIC_TIMEOUT_MS)) {
+            for (WatchIsr.Snapshot seen = first; hasSameNodes(seen, first); seen = latest) {
+                var leaders = ClusterOverview.respondingLeaders(seen);
+                view.topicDetails(TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
+
+                // The requests cost a large cluster more, so the pause grows by a millisecond for each partition.
+                Thread.sleep(TOPIC_POLL_INTERVAL_MS + leaders.size());
+            }
+        } catch (RuntimeException e) {
+            view.topicDetails(TopicDetails.UNKNOWN);
+            throw e;
+        }
+    }
+
+    private static boolean hasSameNodes(WatchIsr.Snapshot one, WatchIsr.Snapshot other) {
+        return one.nodes().equals(other.nodes()) && one.brokers().equals(other.brokers());
     }
 
     /** Polls the state of the voters, and returns when the quorum is lost. */

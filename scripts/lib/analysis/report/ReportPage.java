@@ -56,6 +56,8 @@ public final class ReportPage {
             "now",
             "figures",
             "tables",
+            "cluster-figures",
+            "topics",
             "percentiles",
             "page",
             "live");
@@ -175,7 +177,7 @@ public final class ReportPage {
                 "$TITLE",
                 title.replace("&", "&amp;").replace("<", "&lt;"),
                 "$STYLE",
-                uplot("dist/uPlot.min.css") + resources("colours.css", "page.css", "top.css"),
+                uplot("dist/uPlot.min.css") + resources("colours.css", "page.css", "top.css", "cluster.css"),
                 "$UPLOT",
                 uplot,
                 "$SCRIPT",

@@ -48,11 +48,16 @@ public final class LabDashboard implements Closeable {
         liveCluster.publish(snapshot);
     }
 
-    /** Polls the node processes and the quorum voters in the background, because snapshots don't include them. */
+    /** Polls the processes, the voters and the topics' sizes in the background, because snapshots lack them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
         polls.add(background.submit(() -> pollUntilInterrupted(() -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
+            return null;
+        })));
+
+        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
+            liveCluster.watchTopics(cluster.common.clients());
             return null;
         })));
 

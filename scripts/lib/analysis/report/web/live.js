@@ -16,6 +16,7 @@ class Connection {
     document.addEventListener('visibilitychange', () => this.loadIfSeen());
     setInterval(() => {
       this.show();
+      showClusterFigures();
       showLiveStatus();
     }, 500);
     this.listen();

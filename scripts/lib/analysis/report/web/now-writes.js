@@ -40,13 +40,5 @@ function describeWrites(run) {
   if (run.producer || run.acks) {
     return translate('web.now.no-producer');
   }
-
-  const unknown = translate('web.now.no-producer-events');
-  const joinedRunningCluster = run.cluster && !run.phases.length && !frozenSince(run);
-  if (!joinedRunningCluster) {
-    return unknown;
-  }
-
-  const startTime = timeOfDay(run, 0);
-  return unknown + ' ' + translate('web.now.dashboard-start', startTime);
+  return run.cluster ? '' : translate('web.now.no-producer-events');
 }

@@ -251,10 +251,10 @@ function describeController(run) {
 
 /**
  * @param {Run} run
- * @returns {string} empty if the run has no ISR events
+ * @returns {string} empty if the figures show the replicas, or if the run has no ISR events
  */
 function describeReplicas(run) {
-  if (!run.isr.x.length) {
+  if (run.cluster || !run.isr.x.length) {
     return '';
   }
 
@@ -311,9 +311,13 @@ function describeQuorumLoss(cluster) {
 
 /**
  * @param {Run} run
- * @returns {string}
+ * @returns {string} empty if the figures mark the metadata as out of date
  */
 function describeFrozenMetadata(run) {
+  if (run.cluster) {
+    return '';
+  }
+
   const { isr } = run;
   const time = frozenSince(run) ?? '';
   if (!isr.x.length) {

@@ -31,7 +31,9 @@ function fillWords() {
   const several = hasSeveralRuns();
   /** @param {Run} run */
   const nameOf = run => several ? ': ' + run.name : '';
+  showClusterFigures();
   showLiveStatus();
+  showTopics();
   fill('now', data.runs.flatMap(clusterTable));
   const isPending = data.runs.some(run => run.pending);
   fill('figures', [
@@ -192,6 +194,8 @@ function followWindow() {
 byId('plots').hidden = false;
 /** @type {HTMLDetailsElement} */ (byId('more')).open = hasSeveralRuns();
 byId('top').addEventListener('click', showIncident);
+byId('topics').addEventListener('click', toggleTopic);
+byId('topic-filter').addEventListener('input', showTopics);
 addTools();
 build();
 followWindow();

@@ -63,9 +63,9 @@ const nodesPanel = {
     const wasAny = state => ids.some(id => nodeStates(run, id).some(known => known[1] === state));
     return [
       [asLine(C.ink), translate('web.nodes.active-controller')],
-      ...(wasAny(DOWN) ? [[C.bad, translate('web.status.down')]] : []),
+      ...(wasAny(DOWN) ? [[asHatching(C.bad), translate('web.status.down')]] : []),
       ...(run.faults.some(fault => fault.isPowerLoss) ? [[C.ink, translate('web.nodes.no-power')]] : []),
-      ...(wasAny(SILENT) ? [[C.warn, translate('web.nodes.unresponsive')]] : []),
+      ...(wasAny(SILENT) ? [[asHatching(C.warn), translate('web.nodes.unresponsive')]] : []),
     ];
   },
 };
@@ -194,12 +194,17 @@ const isrPanel = {
   },
 
   rest(run) {
-    const all = max(run.isr.replicas);
-    const latest = last(run.isr.inSync);
+    const { inSync, replicas } = run.isr;
+    const latest = translate('web.isr.count', last(inSync), last(replicas));
     const latestInWords = run.pending ? translate('web.pending.now', latest) : translate('web.isr.at-end', latest);
-    return lowest(run) === all && latest === all
-      ? [translate('web.isr.always', all, all)]
-      : [translate('web.isr.minimum', lowest(run), all), latestInWords];
+
+    // The total changes when topics are created or deleted, so each count is compared with the total at its own time.
+    const missing = replicas.map((all, i) => all - inSync[i]);
+    const worst = missing.indexOf(max(missing));
+    return [
+      missing[worst] ? translate('web.isr.minimum', inSync[worst], replicas[worst]) : translate('web.isr.always'),
+      latestInWords,
+    ];
   },
 
   key: run => [

@@ -104,7 +104,7 @@ const partitionsPanel = {
     return [
       ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), translate('web.partitions.led-by', id)]),
       ...(isUnknown ? [[C.soft + '47', translate('web.partitions.leader-unknown')]] : []),
-      ...(isOld ? [['h ' + C.soft, translate('web.partitions.last-leader')]] : []),
+      ...(isOld ? [[asHatching(C.soft), translate('web.partitions.last-leader')]] : []),
       ...(anyLedBy(NO_LEADER) ? [[C.bad, translate('web.isr.offline')]] : []),
       ...(run.partitions.some(({ gaps }) => gaps.length)
         ? [[asLine(C.gap), translate('web.partitions.stall')]]
@@ -165,7 +165,8 @@ function lookOf(leader) {
 function leadersOf(run, partition) {
   const leaders = intervals(partition.x, run.end).map(([from, to], k) => ({ from, to, leader: partition.leader[k] }));
   if (!leaders.length || leaders[0].from > 0) {
-    const from = firstAckOf(run, partition) ?? 0;
+    // Without an acknowledgement, nothing shows that the partition existed before its first leader was seen.
+    const from = firstAckOf(run, partition) ?? (partition.acks ? 0 : leaders[0]?.from ?? 0);
     const to = leaders.length ? leaders[0].from : run.lastAck ?? run.end;
     return from < to ? [{ from, to, leader: NOT_KNOWN }, ...leaders] : leaders;
   }

@@ -30,6 +30,8 @@ function inkOn(colour) {
 /** @param {string} colour */
 const asLine = colour => 'l ' + colour;
 /** @param {string} colour */
+const asHatching = colour => 'h ' + colour;
+/** @param {string} colour */
 const asDashes = colour => 'l d ' + colour;
 
 /** Returns a drawn key: a box or a line for each colour, and what it means. @param {KeyEntry[]} entries */

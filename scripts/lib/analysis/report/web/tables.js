@@ -278,7 +278,8 @@ function clusterTable(run) {
     el('h2', {}, translate('web.status.title')),
     table('cards nodes', heads, rows),
     el('p', { class: 'of' }, translate('web.status.checked-at', cluster.asOf.slice(11, 19))
-      + (since ? ' ' + translate('web.now.frozen', since) : '')),
+      + (since ? ' ' + translate('web.now.frozen', since) : '')
+      + (run.producer || run.acks ? '' : ' ' + translate('web.now.no-producer-events'))),
   ];
 }
 

@@ -290,6 +290,33 @@ interface ClusterState {
   frozenSince: string | null;
   frozenBefore: boolean;
   asOf: string;
+  overview: ClusterOverview;
+}
+
+/** ClusterOverview.java describes these fields. */
+interface ClusterOverview {
+  brokersOnline: number;
+  brokers: number;
+  controller: number;
+  leaderless: boolean;
+  outdated: boolean;
+  total: { online: number, partitions: number, underReplicated: number, inSync: number, replicas: number };
+  topics: TopicRow[];
+}
+
+interface TopicRow {
+  name: string;
+  minIsr: number | null;
+  partitions: PartitionRow[];
+}
+
+interface PartitionRow {
+  id: number;
+  leader: number | null;
+  replicas: number[];
+  inSync: number[];
+  records: number | null;
+  bytes: number | null;
 }
 
 interface ClusterNode {

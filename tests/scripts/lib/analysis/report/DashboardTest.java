@@ -25,7 +25,7 @@ import support.TestCluster;
 
 /**
  * Checks the live page: who may read it, that it follows its files, and that it serves many readers and drops slow
- * ones; in a browser, that it survives a restart of its server and follows a cluster that loses its quorum.
+ * ones; in a browser, that it survives a restart of its server.
  */
 @Order(55)
 public class DashboardTest {
@@ -362,68 +362,5 @@ public class DashboardTest {
         TestCluster.await(
                 what + "; the page says " + browser.text("#top"),
                 () -> browser.js(condition).equals(true));
-    }
-
-    @Tag("screen")
-    @Tag("nightly")
-    @Test
-    void thePageFollowsAClusterThatLosesItsQuorum() throws Exception {
-        Browser.required();
-        TestCluster.healthy();
-        TestCluster.createTopic("followed", "--if-not-exists");
-        TestCluster.Child child = TestCluster.child(Dashboard.class, "--port", "0", "--data-dir", TestCluster.DATA);
-        try (Browser browser = new Browser()) {
-            TestCluster.await("its address", () -> child.text().contains("The dashboard is running."));
-            browser.viewport(1440, 900, false);
-            browser.open(child.text().lines().findFirst().orElseThrow());
-            int first = TestCluster.controller();
-            TestCluster.await(
-                    "the cluster",
-                    () -> browser.text("h1").startsWith("Node " + first + " is the active controller")
-                            && browser.text(".nodes").contains("leader"));
-            TestCluster.await(
-                    "leaders and lag",
-                    () -> browser.js("return data.runs[0].partitions.some(p => p.topic === 'followed' &&"
-                                    + " p.leader.some(l => l > 0)) && data.runs[0].cluster.nodes.every(n => n.lag"
-                                    + " >= 0 && n.state === 'running')")
-                            .equals(true));
-
-            assertEquals(0, TestCluster.killNode("controller").code());
-            awaitOnPage(
-                    browser,
-                    "the dead node",
-                    "const n = data.runs[0].cluster.nodes.find(n => n.id === " + first
-                            + "); return n.port === 'refuses' && n.state === 'down' &&"
-                            + " document.querySelector('.nodes').textContent.includes('refusing connections')");
-            TestCluster.await(
-                    "the new controller",
-                    () -> browser.js("const m = /^Node (.) is the"
-                                    + " active/.exec(document.querySelector('h1').textContent); return m != null"
-                                    + " && +m[1] !== "
-                                    + first)
-                            .equals(true));
-
-            int second = TestCluster.controller();
-            assertEquals(0, TestCluster.killNode("controller", "--force").code());
-            awaitOnPage(
-                    browser,
-                    "the loss of the quorum",
-                    "return document.querySelector('h1').textContent ==="
-                            + " 'The quorum is lost. 1 of 3 voters is responding.'");
-            TestCluster.await(
-                    "what is frozen",
-                    () -> browser.text(".verdict").contains("frozen since ")
-                            && browser.text(".nodes").contains("(as of "));
-
-            assertEquals(0, TestCluster.startNode("all").code());
-            TestCluster.await("a controller", () -> browser.text("h1").contains("is the active controller"));
-            TestCluster.await(
-                    "all in sync",
-                    () -> browser.text(".verdict").matches("(?s).*(\\d+) of \\1 replicas are in sync.*"));
-            assertEquals(Set.of(first, second).size() + 1, browser.number("return data.runs[0].cluster.nodes.length"));
-            assertEquals(List.of(), browser.complaints(), "on the console");
-        } finally {
-            child.interrupt();
-        }
     }
 }

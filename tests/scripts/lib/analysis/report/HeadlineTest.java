@@ -279,12 +279,11 @@ class HeadlineTest {
         String since = "2026-11-23T12:00:03.123456Z";
         run.cluster(cluster(since, true));
         String late = shown();
-        assertShows(
-                late,
-                "verdict fail | The quorum is lost. 1 of 3 voters is responding.",
-                "frozen since before 12:00:03.123 UTC, when this dashboard started");
+        assertShows(late, "verdict fail | The quorum is lost. 1 of 3 voters is responding.");
+        assertShows(browser.text("#now"), "frozen since before 12:00:03.123 UTC, when this dashboard started");
         run.cluster(cluster(since, false));
-        assertShows(shown(), "frozen since 12:00:03.123 UTC.");
+        shown();
+        assertShows(browser.text("#now"), "frozen since 12:00:03.123 UTC.");
     }
 
     @Test

@@ -1,0 +1,179 @@
+package scripts.lib.analysis.report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import scripts.WatchIsr;
+import scripts.WatchIsr.Port;
+import scripts.lib.cluster.health.TopicDetails;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
+import support.Browser;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests the dashboard's figures and topics without a cluster. */
+class ClusterOverviewTest {
+    private static final Node ONE = new Node(1, "localhost", 1);
+    private static final Node TWO = new Node(2, "localhost", 2);
+    private static final List<Node> BOTH = List.of(ONE, TWO);
+    private static final List<TopicPartitionInfo> HEALTHY =
+            List.of(new TopicPartitionInfo(0, ONE, BOTH, BOTH), new TopicPartitionInfo(1, TWO, BOTH, BOTH));
+
+    /** Nodes 1 and 2 are brokers, and node 9 is a dedicated controller. */
+    private static WatchIsr.Snapshot snapshot(Port second, Map<String, List<TopicPartitionInfo>> topics) {
+        Map<Integer, Port> ports = Map.of(1, Port.ANSWERS, 2, second, 9, Port.ANSWERS);
+        return new WatchIsr.Snapshot(
+                Cli.timestamp(), WatchIsr.Quorum.ledBy(9, 1), List.of(1, 2), ports, Set.of(9), topics);
+    }
+
+    @Test
+    void aDeadBrokerMakesTheMetadataOutdatedBeforeItIsFenced() {
+        var records = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 7L);
+        var details = new TopicDetails(Map.of(), records, Map.of());
+        assertFalse(ClusterOverview.of(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)), details)
+                .outdated());
+
+        var overview = ClusterOverview.of(snapshot(Port.REFUSES, Map.of("t", HEALTHY)), details);
+
+        assertTrue(overview.outdated());
+        assertEquals("1 of 2", overview.brokersOnline() + " of " + overview.brokers());
+        assertEquals(5, overview.topics().get(0).partitions().get(0).records());
+        assertNull(overview.topics().get(0).partitions().get(1).records());
+    }
+
+    @Test
+    void aMissingPermissionHidesOnlyItsOwnValues() throws Exception {
+        try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.startOffset = 10;
+            brokers.endOffset = 17;
+            brokers.storedTopic = Optional.empty();
+
+            ClusterOverview.Topic topic = fetch(brokers).topics().get(0);
+
+            assertEquals(2, topic.minIsr());
+            assertEquals(7, topic.partitions().get(0).records());
+            assertNull(topic.partitions().get(0).bytes());
+        }
+    }
+
+    @Test
+    void aThousandTopicsTakeAsManyRequestsAsOne() throws Exception {
+        assertEquals(requestsFor(1), requestsFor(1000));
+    }
+
+    /** Leaves out the requests with which a client connects and finds the brokers. */
+    private static List<ApiKeys> requestsFor(int topics) throws Exception {
+        try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            for (int i = 1; i < topics; i++) {
+                brokers.topics.add("t" + i);
+            }
+            assertEquals(
+                    0,
+                    fetch(brokers).topics().get(topics - 1).partitions().get(0).records());
+
+            var counted = Set.of(ApiKeys.DESCRIBE_CONFIGS, ApiKeys.LIST_OFFSETS, ApiKeys.DESCRIBE_LOG_DIRS);
+            return List.copyOf(brokers.asked).stream().filter(counted::contains).toList();
+        }
+    }
+
+    private static ClusterOverview fetch(PlantedBrokers brokers) throws Exception {
+        WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), WatchIsr.Until.IN_SYNC);
+        try (Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
+            var leaders = ClusterOverview.respondingLeaders(seen);
+            return ClusterOverview.of(
+                    seen, TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
+        }
+    }
+
+    @Tag("browser")
+    @Test
+    void aThousandTopicsCanBeFilteredAndOpened() throws Exception {
+        Browser.required();
+        Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
+        for (int i = 1; i < 1000; i++) {
+            topics.put("t" + i, HEALTHY);
+        }
+        topics.put("z-offline", List.of(new TopicPartitionInfo(0, null, BOTH, List.of())));
+        ReportRun run = new ReportRun("live");
+        LiveCluster cluster = new LiveCluster(run);
+        cluster.publish(snapshot(Port.ANSWERS, topics));
+
+        try (Browser browser = new Browser()) {
+            try (LivePage page = new LivePage(List.of(run), 0)) {
+                browser.open(page.address());
+                assertEquals("z-offline", browser.text(".topic button"));
+                assertTrue(browser.text("#topics").contains("25 of 1,000 topics"));
+
+                browser.click("#topic-filter");
+                for (String digit : List.of("9", "8", "7")) {
+                    browser.key(digit);
+                }
+                browser.click(".topic button");
+                topics.put("t987", topics.get("z-offline"));
+                cluster.publish(snapshot(Port.ANSWERS, topics));
+
+                TestCluster.await(
+                        "the update", () -> browser.text(".partitions").contains("none"));
+                assertEquals("t987", browser.js("return document.activeElement.textContent"));
+                assertEquals(List.of(), browser.complaints());
+            }
+
+            TestCluster.await(
+                    "the marks on a page without a server",
+                    () -> browser.number("return document.querySelectorAll('#cluster .old').length") == 5);
+        }
+    }
+
+    @Tag("browser")
+    @Test
+    void aNewTopicHasNoPastInTheTimeline() throws Exception {
+        Browser.required();
+        ReportRun run = new ReportRun("live");
+        for (int replicas : List.of(0, 24, 48)) {
+            String time = Instant.now().minusSeconds(60 - replicas).toString();
+            run.accept(Map.of(
+                    "ts",
+                    time,
+                    "type",
+                    "isr",
+                    "online",
+                    replicas / 3,
+                    "partitions",
+                    replicas / 3,
+                    "underReplicated",
+                    0,
+                    "inSync",
+                    replicas,
+                    "replicas",
+                    replicas,
+                    "brokers",
+                    List.of(1, 2)));
+        }
+        new LiveCluster(run).recordLeaderChanges(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)));
+
+        try (Browser browser = new Browser();
+                LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+
+            String timeline = browser.text("#timeline");
+            assertTrue(timeline.contains("no replica left an ISR") && timeline.contains("2 partitions"), timeline);
+            assertFalse(timeline.contains("leader unknown"), timeline);
+        }
+    }
+}

@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,10 @@ public record ClusterOverview(
     public record Partition(
             int id, Integer leader, List<Integer> replicas, List<Integer> inSync, Long records, Long bytes) {}
 
-    static ClusterOverview of(WatchIsr.Snapshot seen, TopicDetails details) {
+    private static final Duration MAX_METADATA_AGE = Duration.ofSeconds(5);
+
+/** @param metadataAge the time since a broker last described the topics */
+static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDetails details) {
         // Before Kafka 4.0, a fenced broker appears only in the lists of replicas.
         Set<Integer> brokers = new HashSet<>(seen.nodes().keySet());
         brokers.removeAll(seen.controllers());
@@ -42,7 +46,7 @@ public record ClusterOverview(
         // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
         long online = seen.brokers().stream().filter(id -> responds(seen, id)).count();
         boolean isLeaderless = seen.quorum().isLeaderless();
-        boolean isOutdated = isLeaderless || online < seen.brokers().size();
+        boolean isOutdated = isLeaderless || online < seen.brokers().size() || metadataAge.compareTo(MAX_METADATA_AGE) > 0;
 
         return new ClusterOverview(
                 online,

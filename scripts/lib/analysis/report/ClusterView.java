@@ -34,7 +34,9 @@ public final class ClusterView {
     private final Map<String, Integer> leaders = new HashMap<>();
     private String runtime;
     private TopicDetails topicDetails = TopicDetails.UNKNOWN;
-    private QuorumInfo quorum;
+    private Object metadata;
+private long metadataNanos;
+private QuorumInfo quorum;
     private Instant quorumAt = Instant.EPOCH;
 
     public synchronized void nodes(String runtime, List<KillNode.Target> nodes) {
@@ -95,12 +97,18 @@ public final class ClusterView {
         Map<String, Object> cluster = new LinkedHashMap<>();
         cluster.put("nodes", nodes);
         cluster.put("runtime", runtime);
-        cluster.put("overview", ClusterOverview.of(seen, topicDetails));
+        cluster.put("overview", ClusterOverview.of(seen, metadataAge(seen), topicDetails));
         addQuorum(cluster, seen, voters.isEmpty() ? seen.nodes().keySet() : voters.keySet());
         return cluster;
     }
 
-    private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
+    /** Snapshots share their map of topics until a new response arrives. */
+private Duration metadataAge(WatchIsr.Snapshot seen) {
+if (metadata != seen.topics()) { metadata = seen.topics(); metadataNanos = System.nanoTime(); }
+return Duration.ofNanos(System.nanoTime() - metadataNanos);
+}
+
+private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
         KillNode.Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);

@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -46,10 +47,10 @@ class ClusterOverviewTest {
     void aDeadBrokerMakesTheMetadataOutdatedBeforeItIsFenced() {
         var records = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 7L);
         var details = new TopicDetails(Map.of(), records, Map.of());
-        assertFalse(ClusterOverview.of(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)), details)
+        assertFalse(ClusterOverview.of(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)), Duration.ZERO, details)
                 .outdated());
 
-        var overview = ClusterOverview.of(snapshot(Port.REFUSES, Map.of("t", HEALTHY)), details);
+        var overview = ClusterOverview.of(snapshot(Port.REFUSES, Map.of("t", HEALTHY)), Duration.ZERO, details);
 
         assertTrue(overview.outdated());
         assertEquals("1 of 2", overview.brokersOnline() + " of " + overview.brokers());
@@ -58,7 +59,13 @@ class ClusterOverviewTest {
     }
 
     @Test
-    void aMissingPermissionHidesOnlyItsOwnValues() throws Exception {
+void metadataIsOutdatedIfNoBrokerRefreshesIt() {
+var seen = snapshot(Port.ANSWERS, Map.of("t", HEALTHY));
+
+assertTrue(ClusterOverview.of(seen, Duration.ofSeconds(6), TopicDetails.UNKNOWN).outdated());
+}
+
+@Test void aMissingPermissionHidesOnlyItsOwnValues() throws Exception {
         try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             brokers.startOffset = 10;
             brokers.endOffset = 17;
@@ -97,7 +104,7 @@ class ClusterOverviewTest {
         try (Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
             var leaders = ClusterOverview.respondingLeaders(seen);
             return ClusterOverview.of(
-                    seen, TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
+                    seen, Duration.ZERO, TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
         }
     }
 

@@ -121,7 +121,7 @@ services:
       KAFKA_LISTENERS: CLIENT://:29392,BROKER://:9092,CONTROLLER://:9093
       KAFKA_ADVERTISED_LISTENERS: CLIENT://${LAB_HOST:-localhost}:29392,BROKER://kafka03:9092
 
-  # It polls every 30 s, shows a random broker as controller, and shows nothing at all once the quorum is lost.
+  # Kafka UI polls the cluster every 30 s, and shows the quorum's leader as the controller.
   kafka-ui:
     <<: *ui
     image: ghcr.io/kafbat/kafka-ui:v1.5.0  # the maintained fork of provectuslabs/kafka-ui
@@ -131,7 +131,8 @@ services:
       KAFKA_CLUSTERS_0_NAME: kraft-lab
       KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS: kafka01:9092,kafka02:9092,kafka03:9092
 
-  # Login admin, password admin. Its project ended in August 2026; it is here because the original lab has it.
+  # Log in as superuser, with the password superuser. The user admin can't see topics.
+  # Kouncil's development ended in August 2026. It is included because the original lab uses it.
   kouncil:
     <<: *ui
     image: consdata/kouncil:1.10
@@ -139,8 +140,9 @@ services:
     container_name: kouncil
     ports: ["127.0.0.1:8082:8080"]
     environment:
-      bootstrapServers: kafka01:9092  # Kouncil would show each address of a list as a separate cluster.
-      kouncil.auth.active-provider: inmemory  # without a provider nobody can log in
+      # Kouncil would show each address of a list as a separate cluster. Once connected, it works without kafka01.
+      bootstrapServers: kafka01:9092
+      kouncil.auth.active-provider: inmemory  # This is Kouncil's default, which provides the built-in users.
 
 volumes:  # named, because the image's own user may not be permitted to write to folders of this machine
   kafka01:

@@ -60,13 +60,11 @@ jobs:
           java-version: 17
       - name: Start the nodes and both web UIs
         run: docker compose -f compose/compose.yaml --profile ui up -d --wait
-      - name: Wait for the web UIs
-        run: |
-          for port in 8080 8082; do
-            curl --fail --silent --show-error --retry 30 --retry-delay 5 --retry-all-errors \
-              --output /dev/null "http://127.0.0.1:$port/"
-          done
       - run: ./jbang lab --runtime docker --timeouts fast --records 100000 --out runs/compose
+      - name: Ask both web UIs for the brokers and a topic
+        run: |
+          ./jbang create-topic ui_check
+          .github/check-web-uis ui_check http://127.0.0.1:8080 http://127.0.0.1:8082
       - name: Show the logs of the containers
         if: failure()
         run: docker compose -f compose/compose.yaml --profile ui logs --tail 200

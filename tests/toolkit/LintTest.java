@@ -30,6 +30,7 @@ class LintTest {
                 "--check-sourced",
                 "jbang",
                 ".ci/run",
+                ".github/check-web-uis",
                 "tests/engine",
                 "tests/image/run",
                 "tests/kubernetes",

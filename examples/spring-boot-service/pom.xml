@@ -16,10 +16,13 @@
   <properties>
     <java.version>17</java.version>
 
+    <!-- Set kraft-lab.url to the address of a release's kraft-lab.jar, or kraft-lab.jar to a local file. -->
+    <kraft-lab.url/>
+    <kraft-lab.jar>${kraft-lab.download}</kraft-lab.jar>
+    <!-- The JAR is downloaded once for each version, so change the version together with the address. -->
     <kraft-lab.version>0.2.0</kraft-lab.version>
-    <kraft-lab.url>https://github.com/OWNER/kraft-lab/releases/download/v${kraft-lab.version}/kraft-lab.jar</kraft-lab.url>
     <!-- The JAR is kept with Maven's other downloads, so that a CI server caches it with them. -->
-    <kraft-lab.jar>${settings.localRepository}/kraft-lab/${kraft-lab.version}/kraft-lab.jar</kraft-lab.jar>
+    <kraft-lab.download>${settings.localRepository}/kraft-lab/${kraft-lab.version}/kraft-lab.jar</kraft-lab.download>
 
     <!-- These options override those in crash-test.args. -->
     <crash-test.options/>
@@ -54,6 +57,33 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>require-kraft-lab</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target>
+                <condition property="kraft-lab.configured">
+                  <or>
+                    <length string="${kraft-lab.url}" when="greater" length="0"/>
+                    <and>
+                      <not><equals arg1="${kraft-lab.jar}" arg2="${kraft-lab.download}"/></not>
+                      <available file="${kraft-lab.jar}" type="file"/>
+                    </and>
+                  </or>
+                </condition>
+                <fail unless="kraft-lab.configured">
+                  The crash test needs kraft-lab's JAR. Set one of these properties in pom.xml, or with -D:
+                  kraft-lab.url is the address of a release's kraft-lab.jar.
+                  kraft-lab.jar is an existing file. In a clone, 'mvn package -DskipTests' builds it in target/release.
+                  To build without the tests, add -DskipTests.
+                </fail>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>download-kraft-lab</id>
             <phase>pre-integration-test</phase>
             <goals>
@@ -61,10 +91,11 @@
             </goals>
             <configuration>
               <skip>${skipTests}</skip>
-              <target>
+              <target xmlns:unless="ant:unless">
                 <dirname file="${kraft-lab.jar}" property="kraft-lab.directory"/>
                 <mkdir dir="${kraft-lab.directory}"/>
-                <get src="${kraft-lab.url}" dest="${kraft-lab.jar}" skipexisting="true"/>
+                <get src="${kraft-lab.url}" dest="${kraft-lab.jar}" skipexisting="true"
+                     unless:blank="${kraft-lab.url}"/>
               </target>
             </configuration>
           </execution>

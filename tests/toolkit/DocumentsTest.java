@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.*;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -100,6 +101,25 @@ public class DocumentsTest {
         for (String name : names) {
             Matcher found = formerOption.matcher(read(name));
             assertFalse(found.find(), () -> name + " uses " + found.group());
+        }
+    }
+
+    /** A placeholder can't be pasted, and a stranger could register it and serve code from it. */
+    @Test
+    void noAddressHasAPlaceholderForItsOwner() throws Exception {
+        Pattern placeholder = Pattern.compile("(\\.com[/:]|@)OWNER\\b");
+        List<String> names = new ArrayList<>(files());
+        for (String directory : List.of(".github", "compose", "scripts")) {
+            try (Stream<Path> files = Files.walk(REPO.resolve(directory))) {
+                files.filter(Files::isRegularFile)
+                        .forEach(file -> names.add(REPO.relativize(file).toString()));
+            }
+        }
+
+        for (String name : names) {
+            // This charset also accepts binary files.
+            Matcher found = placeholder.matcher(Files.readString(REPO.resolve(name), StandardCharsets.ISO_8859_1));
+            assertFalse(found.find(), () -> name + " contains " + found.group());
         }
     }
 

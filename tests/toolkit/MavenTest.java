@@ -1,6 +1,7 @@
 package toolkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Output;
 import support.FileServer;
 import support.MavenBuild;
 import support.Postgres;
@@ -109,6 +111,24 @@ class MavenTest {
     }
 
     @Test
+    void theSpringServiceNeedsAJarOrAnAddressUnlessItSkipsTheTests() throws Exception {
+        Path service = MavenBuild.copyService(directory.resolve("service"));
+
+        String log = verify(service).exits(1).out();
+        assertTrue(log.contains("The crash test needs kraft-lab's JAR."), log);
+        assertFalse(Files.exists(service.resolve("target/classes")), "The build must fail before it compiles.");
+
+        String jar = "-Dkraft-lab.jar=" + MavenBuild.RELEASE.resolve("kraft-lab.jar");
+        log = verify(service, jar + ".missing").exits(1).out();
+        assertTrue(log.contains("kraft-lab.jar is an existing file."), log);
+
+        log = verify(service, jar, "-Dcrash-test.options=--version").exits(0).out();
+        assertTrue(log.contains("kraft-lab " + Output.VERSION), log);
+
+        verify(service, "-DskipTests").exits(0);
+    }
+
+    @Test
     void theJarRunsEveryCommand() throws Exception {
         String list = runJar("help").exits(Cli.OK).out().replaceAll("\\s+", " ");
 
@@ -141,6 +161,11 @@ class MavenTest {
                 AloneTest.run(MavenBuild.RELEASE, ClassArchive.java(), "-jar", "kraft-lab.jar", "completion", "bash");
 
         assertTrue(run.exits(Cli.OK).out().contains(MavenBuild.RELEASE + "/kraft-lab.jar"), run.toString());
+    }
+
+    private static TestCluster.Run verify(Path service, String... options) throws Exception {
+        Map<String, String> database = Map.of("PGHOST", "127.0.0.1", "PGPORT", "1", "PGDATABASE", "unused");
+        return MavenBuild.runIn(service, database, TestCluster.with(new String[] {"--offline", "verify"}, options));
     }
 
     /** With a home of its own, the lab takes the brokers from the JAR instead of reusing an earlier class path. */

@@ -21,12 +21,13 @@ jobs:
         options: --health-cmd "pg_isready -h 127.0.0.1" --health-interval 2s --health-retries 30
     steps:
       - uses: actions/checkout@v4
-      # The cache holds Maven's downloads and kraft-lab.jar. Its key is a hash of pom.xml, which pins kraft-lab's version.
+      # The cache holds Maven's downloads and kraft-lab.jar. Its key is a hash of pom.xml, which pins the version.
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 17
           cache: maven
+      # This step needs kraft-lab.url to be set in pom.xml.
       - run: mvn --batch-mode verify
         env:
           PGHOST: 127.0.0.1

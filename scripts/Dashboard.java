@@ -49,10 +49,10 @@ import scripts.lib.core.cli.StandardStream;
         description = "Serves a live dashboard of the running cluster on 127.0.0.1 until you press Ctrl-C. It"
                 + " shows the brokers, the active controller and the topics, and keeps working without a quorum.")
 public class Dashboard implements Callable<Integer> {
-private static final Duration METADATA_INTERVAL = Duration.ofMillis(250);
+    private static final Duration METADATA_INTERVAL = Duration.ofMillis(250);
 
-/** Kafka describes topics in pages. The interval grows with the pages, so the rate of requests stays the same. */
-private static final int PARTITIONS_PER_RESPONSE = 2_000;
+    /** Kafka describes topics in pages. The interval grows with the pages, so the rate of requests stays the same. */
+    private static final int PARTITIONS_PER_RESPONSE = 2_000;
 
     @Parameters(
             paramLabel = "RUN",
@@ -162,7 +162,8 @@ private static final int PARTITIONS_PER_RESPONSE = 2_000;
             public void onSnapshot(WatchIsr.Snapshot snapshot) {
                 cluster.recordLeaderChanges(snapshot);
                 cluster.publish(snapshot);
-watcher.setInterval(METADATA_INTERVAL.multipliedBy(1 + snapshot.total().partitions() / PARTITIONS_PER_RESPONSE));
+                watcher.setInterval(
+                        METADATA_INTERVAL.multipliedBy(1 + snapshot.total().partitions() / PARTITIONS_PER_RESPONSE));
             }
         });
     }

@@ -39,7 +39,8 @@ jobs:
           jbang lab@kraft-lab --timeouts fast --records 100000
           ~~~
 
-          In the Spring Boot example, set \`kraft-lab.url\` to <$files/kraft-lab.jar>.
+          In the Spring Boot example, set \`kraft-lab.url\` to <$files/kraft-lab.jar>,
+          and \`kraft-lab.version\` to ${GITHUB_REF_NAME#v}.
 
           END
       - name: Attach the files to a draft, and publish it

@@ -83,11 +83,16 @@ class ReadmeBlocksTest {
     }
 
     private void checkTheLabByHand(String block) throws Exception {
-        TestCluster.Run run = paste(block);
+        // The block ends with the exit code of the producer, which must have run until its SIGTERM.
+        TestCluster.Run run = paste(block + "[[ $? == 143 ]]");
 
         String steps = "(?s).*100000 records sent.*kafka0\\d killed.*32 of 48.*kafka0\\d restored.*48 of 48.*";
         assertTrue(run.out().matches(steps), run.toString());
         assertTrue(Files.readString(clone.resolve("sent.txt")).contains("Sent: 1\n"), run.toString());
+
+        String cleanup = "jbang cluster@kraft-lab delete";
+        assertTrue(Files.readString(Repository.ROOT.resolve("README.md")).contains("`" + cleanup + "`"));
+        paste(cleanup);
         assertEquals(List.of(), TestCluster.processesOf(home));
         assertFalse(Files.exists(home.resolve("kraft-lab/cluster/kafka01")), run.toString());
     }

@@ -36,8 +36,8 @@ public record ClusterOverview(
 
     private static final Duration MAX_METADATA_AGE = Duration.ofSeconds(5);
 
-/** @param metadataAge the time since a broker last described the topics */
-static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDetails details) {
+    /** @param metadataAge the time since a broker last described the topics */
+    static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDetails details) {
         // Before Kafka 4.0, a fenced broker appears only in the lists of replicas.
         Set<Integer> brokers = new HashSet<>(seen.nodes().keySet());
         brokers.removeAll(seen.controllers());
@@ -46,7 +46,8 @@ static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDet
         // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
         long online = seen.brokers().stream().filter(id -> responds(seen, id)).count();
         boolean isLeaderless = seen.quorum().isLeaderless();
-        boolean isOutdated = isLeaderless || online < seen.brokers().size() || metadataAge.compareTo(MAX_METADATA_AGE) > 0;
+        boolean isOutdated =
+                isLeaderless || online < seen.brokers().size() || metadataAge.compareTo(MAX_METADATA_AGE) > 0;
 
         return new ClusterOverview(
                 online,

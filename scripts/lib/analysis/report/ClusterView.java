@@ -35,8 +35,8 @@ public final class ClusterView {
     private String runtime;
     private TopicDetails topicDetails = TopicDetails.UNKNOWN;
     private Object metadata;
-private long metadataNanos;
-private QuorumInfo quorum;
+    private long metadataNanos;
+    private QuorumInfo quorum;
     private Instant quorumAt = Instant.EPOCH;
 
     public synchronized void nodes(String runtime, List<KillNode.Target> nodes) {
@@ -103,12 +103,15 @@ private QuorumInfo quorum;
     }
 
     /** Snapshots share their map of topics until a new response arrives. */
-private Duration metadataAge(WatchIsr.Snapshot seen) {
-if (metadata != seen.topics()) { metadata = seen.topics(); metadataNanos = System.nanoTime(); }
-return Duration.ofNanos(System.nanoTime() - metadataNanos);
-}
+    private Duration metadataAge(WatchIsr.Snapshot seen) {
+        if (metadata != seen.topics()) {
+            metadata = seen.topics();
+            metadataNanos = System.nanoTime();
+        }
+        return Duration.ofNanos(System.nanoTime() - metadataNanos);
+    }
 
-private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
+    private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
         KillNode.Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);

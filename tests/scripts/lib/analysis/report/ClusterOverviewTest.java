@@ -1,11 +1,11 @@
 package scripts.lib.analysis.report;
 
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +59,15 @@ class ClusterOverviewTest {
     }
 
     @Test
-void metadataIsOutdatedIfNoBrokerRefreshesIt() {
-var seen = snapshot(Port.ANSWERS, Map.of("t", HEALTHY));
+    void metadataIsOutdatedIfNoBrokerRefreshesIt() {
+        var seen = snapshot(Port.ANSWERS, Map.of("t", HEALTHY));
 
-assertTrue(ClusterOverview.of(seen, Duration.ofSeconds(6), TopicDetails.UNKNOWN).outdated());
-}
+        assertTrue(ClusterOverview.of(seen, Duration.ofSeconds(6), TopicDetails.UNKNOWN)
+                .outdated());
+    }
 
-@Test void aMissingPermissionHidesOnlyItsOwnValues() throws Exception {
+    @Test
+    void aMissingPermissionHidesOnlyItsOwnValues() throws Exception {
         try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             brokers.startOffset = 10;
             brokers.endOffset = 17;

@@ -19,6 +19,7 @@ import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
@@ -1232,7 +1233,8 @@ public class CreateTopic implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
-        private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
+        /** Zsh expands a word that starts with an equals sign. */
+        private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
 
         private static final Map<String, String> STANDALONE_FILES = Map.of(
                 "create-topic", "CreateTopic.java",
@@ -1290,8 +1292,34 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-            arguments.forEach(argument -> command.add(quote(argument)));
+            arguments.forEach(argument -> command.add(quotePrintably(argument)));
             return command.toString();
+        }
+
+        /** Reports escape control characters in a way that no shell decodes, so this uses the shell's own escapes. */
+        private static String quotePrintably(String argument) {
+            if (File.separatorChar == '\\' || Output.printable(argument).equals(argument)) {
+                return quote(argument);
+            }
+
+            StringJoiner quoted = new StringJoiner("", "$'", "'");
+            argument.codePoints().forEach(character -> quoted.add(escapeForShell(Character.toString(character))));
+            return quoted.toString();
+        }
+
+        private static String escapeForShell(String character) {
+            if (character.equals("\n")) {
+                return "\\n";
+            }
+            if (!"'\\!".contains(character) && Output.printable(character).equals(character)) {
+                return character;
+            }
+
+            StringBuilder octal = new StringBuilder();
+            for (byte unit : character.getBytes(StandardCharsets.UTF_8)) {
+                octal.append(String.format(Locale.ROOT, "\\%03o", Byte.toUnsignedInt(unit)));
+            }
+            return octal.toString();
         }
 
         /** Quotes an argument for this system's shell, if necessary. */

@@ -31,12 +31,18 @@ final class SecretPlaces {
             "(?!(?i:accept(?:-\\w+)?|content-\\w+|host|user-agent|cache-control|connection|expect|prefer):)";
 
     /** The scheme, such as "Bearer" or "ApiKey", stays visible. */
-    private static final String SCHEME = "(?:[A-Za-z]{2,12} +(?=[^\\s'\"{-]))?+";
+    private static final String SCHEME = "(?:[A-Za-z]{2,12} +(?=[^\\s'\"{-]|\\{env\\.))?+";
 
     /** Each group in the following patterns captures a secret, and only one of them takes part in a match. */
     private static final String QUOTED = "\\\\?\"([^\"]*?)\\\\?\"|'([^']*)'";
 
-    private static final String VALUE = "(?:" + QUOTED + "|([^\\s'\";&]+))";
+    /** A printed list or object lasts until its closing bracket. A long list may have been cut before that. */
+    private static final String BRACKETED =
+            "(?:\\[]string|Optional|Some)?" + "(?:\\[[^]\\n]*+]|\\([^)\\n]*+\\)|\\{[^}\\n]*+}|\\[\"?[A-Za-z]+ .*)";
+
+    private static final String PLAIN = "[^\\s'\";&]";
+    private static final String VALUE = "(?:b?(?:" + QUOTED + ")|((?:" + BRACKETED + "|" + PLAIN + ")" + PLAIN + "*))";
+    private static final String PARAMETER = "[\\w.-]+=(?:\"[^\"\\n]*\"|[^\\s'\";,]*)";
     private static final String SAME_COMMAND = "\\b[^|;&\\n]{0,300}?\\s";
     private static final String HEADER_OPTION = "(?:-[a-zA-Z]{0,5}H|--(?:proxy-)?header)";
 
@@ -49,9 +55,11 @@ final class SecretPlaces {
                             NOT_A_HARMLESS_HEADER + "(?![\\w-]*(?i:authorization))[\\w-]+:(?!//) *+"),
                     "\\b(?:curl|wget)" + SAME_COMMAND + HEADER_OPTION + "[ =]*" + NOT_A_HARMLESS_HEADER + "[\\w-]+:"
                             + VALUE,
+                    LOGIN_HEADER + "[:=] *+" + SCHEME + "(" + PARAMETER + "(?:[;,] ?" + PARAMETER + ")++)",
                     "(?i:authorization)[:=] *+" + SCHEME + VALUE,
+                    "\\bBearer +((?=[\\w.+/-]*\\d)[^\\s'\";&\\\\]{8,})",
                     "(?i:cookie|x-api-key|x-auth-token)[:=] *+" + VALUE,
-                    SETTING + "(?:=| += +|: +(?:(?i:bearer|basic|token) +)?+)(?!(?i:password)\\()" + VALUE,
+                    SETTING + "(?:=| += +|:(?=\\[)|: +(?:(?i:bearer|basic|token) +)?+)(?!(?i:password)\\()" + VALUE,
                     "(?:" + NAME + "|" + LOGIN_HEADER + ")\\\\?[\"']\\s*:\\s*" + VALUE,
                     "(?<![\\w-])(?!--no-)--?[\\w.-]{0,60}?(?:" + SETTING + "|" + LOGIN_HEADER + ") +(?!-)" + VALUE,
                     // In SQL, the literal may have further quotes around it for the shell.
@@ -83,11 +91,14 @@ final class SecretPlaces {
     /** A random text changes between digits, small letters and capitals about every second character. */
     private static final double MIN_RANDOM_CHANGES = 0.35;
 
-    /** A reference such as $PASSWORD reveals nothing, and keeps a repeated command working. So does a placeholder. */
+    /** A reference such as $PASSWORD reveals nothing, and keeps a repeated command working. */
     private static final Pattern REFERENCE = Pattern.compile("(?s)\\$[A-Z_{(].*");
 
-    private static final Pattern NOT_A_SECRET =
-            Pattern.compile("\\{(id|key|uuid|instance)}|(?i:bearer|basic|apikey)? *");
+    private static final String PLACEHOLDERS = "(?:\\{(?:id|key|uuid|instance|env\\.\\w+)}[:,})\\]]*)+";
+
+    /** A placeholder reveals nothing either, even after a scheme or the name of a cookie. */
+    private static final Pattern NOT_A_SECRET = Pattern.compile(
+            "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
     /** These match the text before a value. An unknown header or key may just as well contain the name of a topic. */
     private static final Pattern MAYBE_SECRET = Pattern.compile("(?i:key)\\W*$|(?<!\\S)" + HEADER_OPTION + "\\b");
@@ -155,7 +166,7 @@ final class SecretPlaces {
     /** Without a shell, a secret lasts until the end of its argument. */
     private String maskArgument(String previous, String argument) {
         String partlyMasked = maskText(argument);
-        if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-")) {
+        if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-") && !argument.matches(PLACEHOLDERS)) {
             report(previous, argument);
             return MASK;
         }

@@ -35,6 +35,12 @@ public final class Secrets {
     /** Such a value is a setting rather than a secret, and is common in other text. */
     private static final Pattern COMMON_VALUE = Pattern.compile("(?i)true|false|none|null|\\d{1,5}|-----.*-----");
 
+    /** Test servers have passwords such as "postgres" or "test", which are also the names of users and files. */
+    private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,9}|[A-Z]{1,10}");
+
+    /** A letter before a word doesn't belong to it if it ends a color, an escape or a short option. */
+    private static final String WORD_START = "(?:(?<![A-Za-z])|(?<=[\\d\\[]m|\\\\[nrt]|%\\p{XDigit}{2}|-[A-Za-z]))";
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
     private static final Pattern LINE_BREAK = Pattern.compile("\\R|(\\\\r)?\\\\n");
 
@@ -120,18 +126,41 @@ public final class Secrets {
         return new SecretPlaces(secret -> {}).maskArguments(arguments);
     }
 
-    /** Masks the collected secrets wherever they appear, such as in the log of a program. */
+    /** Masks the collected secrets in a text such as a log. An ordinary word isn't masked inside a longer word. */
     public String hide(String text) {
         String hidden = text;
         for (String value : values) {
-            hidden = hidden.replace(value, MASK);
+            if (hidden.contains(value)) {
+                hidden = isOrdinaryWord(value)
+                        ? hidden.replaceAll(WORD_START + value + "(?![A-Za-z])", MASK)
+                        : hidden.replace(value, MASK);
+            }
         }
         return hidden;
     }
 
-    /** Masks the secrets that these arguments show by their place, and the collected ones. */
+    /**
+     * Masks the secrets that these arguments show by their place, and the collected ones. An ordinary word is masked
+     * only in the place of a secret. Anywhere else, the mask would break the command and reveal the word.
+     */
     public List<String> hide(List<String> arguments) {
-        return mask(arguments).stream().map(this::hide).toList();
+        List<String> hidden = new ArrayList<>();
+        for (String argument : mask(arguments)) {
+            boolean isInSecretPlace =
+                    !mask(String.join(" ", hidden) + " " + argument).endsWith(argument);
+            String text = argument;
+            for (String value : values) {
+                if (isInSecretPlace || !isOrdinaryWord(value)) {
+                    text = text.replace(value, MASK);
+                }
+            }
+            hidden.add(text);
+        }
+        return hidden;
+    }
+
+    private static boolean isOrdinaryWord(String value) {
+        return ORDINARY_WORD.matcher(value).matches();
     }
 
     /** Rewrites a file that contains a collected secret. All other bytes stay as they are. */

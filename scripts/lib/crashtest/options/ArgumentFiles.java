@@ -101,11 +101,11 @@ public final class ArgumentFiles {
     private static String prepare(String text, String place) {
         String line = text.replaceFirst("^\ufeff", "").replaceFirst("(^|\\s)\\\\\\s*$", "");
         Matcher token = TOKEN.matcher(line);
-        for (int previousEnd = -1; token.find() && !token.group().startsWith("#"); previousEnd = token.end()) {
+        for (int previousEnd = -1; token.find(); previousEnd = token.end()) {
             boolean isQuoted = token.group("quote") != null;
             if (token.start() == previousEnd) {
                 throw new Cli.Exit(
-                        Cli.USAGE, place + ": A quote is inside an argument. Put the whole argument in single quotes.");
+                        Cli.USAGE, place + ": An argument has a quote or #. Put the whole argument in single quotes.");
             }
             if (isQuoted && token.group("end") == null) {
                 throw new Cli.Exit(Cli.USAGE, place + ": A quote isn't closed. An argument can't span several lines.");

@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.report;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -71,12 +72,15 @@ public final class CrashReport extends RunReport {
                     + result.remarks().untested().stream().map(this::indent).collect(Collectors.joining()));
         }
 
-        paragraphs.add("Report: " + Cli.printable(folder.file("report.html")) + "\n"
-                + result.repeatCommand()
-                        .map(command -> "Repeat: " + Cli.printable(Invocation.adaptCommand(command)) + "\n")
-                        .orElse("")
-                + wrap(end.text()));
+        paragraphs.add(links(result, folder.file("report.html")) + "\n" + wrap(end.text()));
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
+    }
+
+    static String links(CrashResult result, Path report) {
+        return "Report: " + Cli.printable(report)
+                + result.repeatCommand()
+                        .map(command -> "\nRepeat: " + Cli.printable(Invocation.adaptCommand(command)))
+                        .orElse("");
     }
 
     private static String table(CrashResult result) {

@@ -2,7 +2,6 @@ package scripts.lib.crashtest.report;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -47,23 +46,22 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
             }
             period.end().ifPresent(end -> junit.setDuration(test, Duration.between(period.start.at(), end.at())));
         }
-        junit.setOutput(paragraphs(Stream.of(Stream.of(lastLine), tables(), untested(), Stream.of(links()))));
+        junit.setOutput(withLinks(Stream.of(Stream.of(lastLine), tables(), untested())));
     }
 
     /** Returns the reason for an incomplete result, with the signs of what went wrong. */
     String describeDoubt(String reason) {
-        return paragraphs(Stream.of(
-                Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log(), notes(), Stream.of(links())));
+        return withLinks(
+                Stream.of(Stream.of(reason), findings(finding -> finding.rows().isEmpty()), log(), notes()));
     }
 
     private String describeFailure(CrashResult.Row row, Period period, String lastLine) {
-        return paragraphs(Stream.of(
+        return withLinks(Stream.of(
                 Stream.of(describeCounts(row) + lastLine),
                 findings(finding -> finding.rows().isEmpty() || finding.rows().contains(row.title())),
                 examples(period),
                 log(),
-                notes(),
-                Stream.of(links())));
+                notes()));
     }
 
     private static String describeCounts(CrashResult.Row row) {
@@ -120,14 +118,8 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
         return gaps.isEmpty() ? Stream.empty() : Stream.of("Not tested:\n  " + String.join("\n  ", gaps));
     }
 
-    private String links() {
-        List<String> lines = new ArrayList<>(List.of("Report: " + report));
-        result.repeatCommand().map(Invocation::adaptCommand).ifPresent(command -> lines.add("Repeat: " + command));
-        return String.join("\n", lines);
-    }
-
-    private static String paragraphs(Stream<Stream<String>> groups) {
-        return groups.flatMap(group -> group)
+    private String withLinks(Stream<Stream<String>> groups) {
+        return Stream.concat(groups.flatMap(group -> group), Stream.of(CrashReport.links(result, report)))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("\n\n"));

@@ -197,4 +197,31 @@ class SecretsTest {
         assertEquals("type:created", Secrets.mask(arguments).get(3));
         assertEquals("got ***", Secrets.in(arguments, Map.of()).hide("got abcdef123456"));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{Authorization=[Bearer canary]}",
+                "map[Authorization:[Basic canary] X-Token:[canary]]",
+                "{\"Authorization\":[\"Bearer canary\"]}",
+                "{ authorization: [ 'Bearer canary' ] }",
+                "{b'authorization': b'Bearer canary'}",
+                "{\"Authorization\":[]string{\"Bearer canary\"}}",
+                "token=Optional[Bearer canary]",
+                "Cookie=[a=b; session=canary]",
+                "Cookie: a=b; session=canary",
+                "Authorization: Digest username=\"shop\", response=\"canary\"",
+                "('Authorization', 'Bearer canary123')",
+                "{Authorization=[Bearer canary"
+            })
+    void aLoggedValueIsMaskedUpToItsEnd(String line) {
+        assertFalse(Secrets.mask(line).contains("canary"), Secrets.mask(line));
+    }
+
+    @Test
+    void anOrdinaryWordIsNotMaskedInsideALongerWord() {
+        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "test"));
+
+        assertEquals("latest tests: *** -p*** \033[1m***", secrets.hide("latest tests: test -ptest \033[1mtest"));
+    }
 }

@@ -132,6 +132,8 @@ class ArgumentFilesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         --id-in-value '(\\d+)' | write a backslash twice
         --input-value {"id":"{id}"} | Put the whole argument in single quotes
+        -- java -Dpassword=ab#cd -jar app.jar | Put the whole argument in single quotes
+        --input-file 'orders'#2.txt | Put the whole argument in single quotes
         --setup 'psql | A quote isn't closed
         """)
     void refusesWhatPicocliWouldChangeSilently(String line, String message) {

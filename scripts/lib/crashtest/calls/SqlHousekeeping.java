@@ -3,8 +3,8 @@ package scripts.lib.crashtest.calls;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the statements with which drivers and pools set up or check a connection. Each pattern describes all
- * tokens of a statement, so that nothing can hide behind a harmless start.
+ * Recognizes the statements with which drivers and pools set up, check or reset a connection. Each pattern describes
+ * all tokens of a statement, so that nothing can hide behind a harmless start.
  */
 final class SqlHousekeeping {
     private static final String CONSTANT = "(?:- )?(?:\\?|0)|@[@\\w.]++";
@@ -29,8 +29,9 @@ final class SqlHousekeeping {
             "SHOW [\\w ?=,.@]++",
             "(?:USE|DISCARD|DEALLOCATE(?: PREPARE)?) " + VALUE));
 
-    /** MySQL's RESET deletes logs instead. */
-    private static final Pattern POSTGRES_RESET = compile("RESET [\\w. ]++");
+    /** Pools send these parts of DISCARD ALL to keep their prepared statements. MySQL's RESET deletes logs instead. */
+    private static final Pattern POSTGRES_RESET =
+            compile("RESET [\\w. ]++|CLOSE ALL|UNLISTEN \\*|SELECT (?:pg_catalog\\.)?pg_advisory_unlock_all \\( \\)");
 
     /** MariaDB's drivers put this before a statement that has a timeout or a row limit. */
     private static final Pattern OWN_SETTINGS = compile("^SET STATEMENT " + SETTING + "(?: , " + SETTING + ")*+ FOR ");

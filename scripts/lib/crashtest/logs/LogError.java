@@ -13,7 +13,7 @@ public record LogError(String message, String context, boolean isWarning) {
 
     /** An exception counts as an error even if it was logged as a warning. */
     public boolean hasWarningLevel() {
-        return isWarning || context.lines().limit(1).anyMatch(line -> line.contains("WARN"));
+        return isWarning || context.lines().limit(1).anyMatch(line -> line.matches("warn:.*|.*(WA?RN|\\[warn).*"));
     }
 
     /** Returns a text that is the same for errors that differ only in their times, numbers and IDs. */

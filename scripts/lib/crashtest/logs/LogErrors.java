@@ -17,14 +17,22 @@ public final class LogErrors {
     private static final int MAX_LINE_LENGTH = 2_000;
 
     private static final Pattern EXCEPTION =
-            Pattern.compile("(?:Exception in thread \"[^\"]*\" |(?<cause>Caused by: ))?"
+            Pattern.compile("(?:Exception in thread \"[^\"]*\" |(?<cause>Caused by: )| {6})?"
                     + "(?<text>(?:[\\w$]++\\.)*+[\\w$]*(?:Exception|Error|Throwable)(?: \\[\\w+])?(?::.*)?|panic: .*)");
 
-    /** librdkafka begins a line with its level as a number. */
-    private static final Pattern LEVEL =
-            Pattern.compile("\\b(?:ERROR|FATAL|SEVERE|CRITICAL|(?<warning>WARN(?:ING)?)|(?<harmless>INFO|DEBUG))\\b"
-                    + "|^%[0-3]\\|[\\d.]+\\|"
-                    + "|level=(?:error|fatal)|(?i:(?<![\\w.=\"-])(?<word>error|fatal):|\\[(?:error|fatal)])");
+    private static final String LEVEL_NAME = "(?:ERR(?:OR)?|FATAL|FTL|SEVERE|CRIT(?:ICAL)?|^FAIL(?=:)"
+            + "|(?<warning>WARN(?:ING)?|WRN)|(?<harmless>INFO?|DEBUG|DBU?G))";
+
+    /** A level is in capitals, in brackets, after "level=", or first on its line. librdkafka's is a number. */
+    private static final Pattern LEVEL = Pattern.compile("(?<![\\w.=\"-])(?<word>[Ee]rror|[Ff]atal):"
+            + "|\\b(?:(?=[A-Z]+\\b)|(?<=\\[)(?=\\w+ *])|(?<=level=)|^(?=\\w+:))(?i:" + LEVEL_NAME + ")\\b"
+            + "|^%[0-3]\\|[\\d.]+\\|");
+
+    /** .NET prints the message on the line after this heading, and indents it and any exception by six spaces. */
+    private static final Pattern HEADING = Pattern.compile("(?:fail|crit|warn): \\S+\\[\\d+]");
+
+    /** Python draws this margin beside a group of exceptions. The group's first member counts as its cause. */
+    private static final Pattern GROUP_MARGIN = Pattern.compile("^ {2,}(?:\\| ?|\\+ |\\+-.*)");
 
     /** Matches the punctuation after a level, and the process, the thread and the logger in Spring Boot's format. */
     private static final String MESSAGE_PREFIX = "^[\\s:|\\]-]*(\\d+ --- .*? : )?";
@@ -42,6 +50,7 @@ public final class LogErrors {
     private boolean hasException;
     private boolean isInTraceback;
     private boolean isChained;
+    private boolean isGroup;
     private boolean awaitsDescription;
 
     private LogErrors() {}
@@ -73,6 +82,7 @@ public final class LogErrors {
 
     private void add(String wholeLine) {
         String line = wholeLine.substring(0, Math.min(wholeLine.length(), MAX_LINE_LENGTH));
+        line = GROUP_MARGIN.matcher(line).replaceFirst("");
         if (line.isBlank() || isFrame(line) || (isInTraceback && line.startsWith(" "))) {
             return;
         }
@@ -97,7 +107,8 @@ public final class LogErrors {
     }
 
     private void addException(String message, boolean isCause) {
-        boolean continuesLatest = isCause ? hasException : isOpen && !hasException;
+        boolean continuesLatest = isCause ? hasException : isOpen && (!hasException || isGroup);
+        isGroup = message.contains(" sub-exception");
         String context = continuesLatest ? errors.remove(errors.size() - 1).context() + "\n" : "";
         errors.add(new LogError(message.strip(), context + message, false));
         isOpen = true;
@@ -114,6 +125,10 @@ public final class LogErrors {
             errors.add(new LogError(message, message, false));
         } else if (line.equals("Description:") && !errors.isEmpty()) {
             awaitsDescription = true;
+        } else if (isOpen
+                && HEADING.matcher(errors.get(errors.size() - 1).context()).matches()) {
+            LogError heading = errors.remove(errors.size() - 1);
+            errors.add(new LogError(line.strip(), heading.context() + line, heading.isWarning()));
         } else if (level.find()
                 && level.start() < MAX_LEVEL_POSITION
                 && level.group("harmless") == null

@@ -70,6 +70,9 @@ class LogFileTest {
         {"level":50,"err":{"stack":"TypeError: no amount\\n    at handle (app.js:#)"}} | TypeError: no amount
         {"log":{"level":"error"},"message":"Order #","error":{"message":"no amount"}} | Order 1: no amount
         \033[31m[Nest] # - ERROR\033[39m [Server] No handler | [Server] No handler
+        [10:00:# ERR] No amount | No amount
+        10:#AM FTL No amount | No amount
+        2026-01-# [error    ] No amount | No amount
         time=# level=error msg="no amount" | msg="no amount"
         ERROR Cannot log in with made-up-secret | Cannot log in with ***
         ERROR Cannot reach postgres://shop:other-value@localhost/shop | Cannot reach postgres://shop:***@localhost/shop
@@ -129,5 +132,37 @@ class LogFileTest {
         assertEquals(
                 new RefusedPorts(List.of(19092, 29092), List.of(5432)),
                 RefusedPorts.in(log.recentErrors(), port -> port != 6379));
+    }
+
+    @Test
+    void aGroupOfExceptionsIsOneErrorWithItsMember() throws IOException {
+        assertMostFrequent("""
+              + Exception Group Traceback (most recent call last):
+              |   File "app.py", line 15, in <module>
+              |     asyncio.run(main())
+              | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)
+              +-+---------------- 1 ----------------
+                | Traceback (most recent call last):
+                |   File "app.py", line 6, in handle
+                | KeyError: 'amount'
+                +------------------------------------
+            Starting the consumer
+            """, "KeyError: 'amount'");
+    }
+
+    @Test
+    void aMessageOfDotNetFollowsItsHeading() throws IOException {
+        String event = "fail: Shop.Worker[0]\n      Order # failed\n";
+
+        assertMostFrequent(event, "Order 1 failed");
+        assertMostFrequent(event + "      System.FormatException: Empty\n", "System.FormatException: Empty");
+    }
+
+    @Test
+    void theNameOfALevelInAMessageIsNotAnError() throws IOException {
+        assertEquals(
+                List.of(),
+                log("[10:00 INF] ERR is 0\n[info  ] ERROR is 0\nIt may fail: no error\n")
+                        .recentErrors());
     }
 }

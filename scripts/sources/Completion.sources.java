@@ -439,6 +439,7 @@
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/DockerCommand.java
+//SOURCES ../lib/core/os/DumpSignals.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalPorts.java

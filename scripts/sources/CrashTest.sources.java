@@ -235,6 +235,7 @@
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
+//SOURCES ../lib/core/os/DumpSignals.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalPorts.java

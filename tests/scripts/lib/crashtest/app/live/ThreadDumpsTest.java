@@ -90,4 +90,25 @@ class ThreadDumpsTest {
         assertEquals(Optional.of("app.py:3"), line);
         assertEquals(Set.of("app.py", "app.log"), Set.of(directory.toFile().list()));
     }
+
+    @Test
+    void aWorkerShowsItsLineAndNoOtherProcessReactsToItsDeath() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "Python isn't installed");
+        String source = """
+            import concurrent.futures, socket
+            def call():
+                socket.create_connection(("127.0.0.1", PORT)).makefile("rb").read(2)
+            if __name__ == "__main__":
+                try:
+                    concurrent.futures.ProcessPoolExecutor(2).submit(call).result()
+                finally:
+                    open("parent-reacted", "w")
+            """;
+
+        Optional<String> line = findLine(
+                "app.py", source, List.of("sh", "-c", "trap ': >shell-reacted' EXIT; /usr/bin/python3 $0 2>&1 | cat"));
+
+        assertEquals(Optional.of("app.py:3"), line);
+        assertEquals(Set.of("app.py", "app.log"), Set.of(directory.toFile().list()));
+    }
 }

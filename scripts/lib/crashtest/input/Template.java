@@ -3,6 +3,7 @@ package scripts.lib.crashtest.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -25,7 +26,7 @@ public final class Template {
     /** The ID stays readable at the end of its UUID, so that it can be found in any output. */
     private static final String UUID_PREFIX = "00000000-0000-4000-8000-aa";
 
-    private static final Pattern ID_PLACEHOLDER = Pattern.compile("\\{(id|id\\.long|uuid)}");
+    private static final Pattern ID_PLACEHOLDER = Pattern.compile("\\{(id|id\\.int|id\\.long|uuid)}");
     private static final Pattern TIME_PLACEHOLDER = Pattern.compile("\\{(now|now\\.ms)}");
     private static final Pattern UUID_OF_ID = Pattern.compile("(?i)" + UUID_PREFIX.replace("-", "-?") + "(\\d{10})");
     private static final DateTimeFormatter ISO_MILLISECONDS =
@@ -56,7 +57,8 @@ public final class Template {
                 .replaceAll(match -> Matcher.quoteReplacement(
                         switch (match.group(1)) {
                             case "uuid" -> uuidOf(id);
-                            case "id.long" -> binaryLong(id);
+                            case "id.int" -> binary(id, Integer.BYTES);
+                            case "id.long" -> binary(id, Long.BYTES);
                             default -> id;
                         }));
     }
@@ -72,12 +74,12 @@ public final class Template {
                 : UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString();
     }
 
-    private static String binaryLong(String id) {
-        if (!id.matches("-?\\d{1,18}")) {
-            throw new Cli.Exit(Cli.USAGE, "{id.long} needs a numeric ID, but a record has the ID '" + id + "'.");
+    private static String binary(String id, int bytes) {
+        if (!id.matches("-?\\d+") || new BigInteger(id).toByteArray().length > bytes) {
+            throw new Cli.Exit(Cli.USAGE, "The ID '" + id + "' isn't a number that fits into " + bytes + " bytes.");
         }
-        return new String(
-                ByteBuffer.allocate(Long.BYTES).putLong(Long.parseLong(id)).array(), ISO_8859_1);
+        ByteBuffer number = ByteBuffer.allocate(Long.BYTES).putLong(Long.parseLong(id));
+        return new String(number.array(), Long.BYTES - bytes, bytes, ISO_8859_1);
     }
 
     /** Returns the ID that a UUID was made from, or else the same text. */

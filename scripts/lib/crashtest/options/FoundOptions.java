@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,9 @@ public final class FoundOptions {
             6379, new ServerKind("redis", "redis-cli -h %s -p %s --scan"),
             27017, new ServerKind("db", ""));
 
+    private static final Pattern NUMBER_ERROR = Pattern.compile("(?:Exception|Error).*\\b(Int|Long)(?:eger)?Deseriali");
+    private static final Pattern URL_HOSTS = Pattern.compile("(?<=//|@)[^/?;@\\s]++(?!@)");
+
     private final Observation seen;
     private final List<TypedOptions.Typed> given;
     private final Secrets secrets;
@@ -35,18 +39,19 @@ public final class FoundOptions {
     private final List<String> lines = new ArrayList<>();
     private final Set<String> names = new HashSet<>();
 
-    /** @param given the options that the user has passed */
-    public FoundOptions(Observation seen, List<TypedOptions.Typed> given, List<String> command, Secrets secrets) {
+    /** Takes the summary of the application's log, and the options that the user has given. */
+    public FoundOptions(
+            Observation seen, List<String> log, List<TypedOptions.Typed> given, List<String> command, Secrets secrets) {
         this.seen = seen;
         this.given = given;
         this.secrets = secrets;
         this.command = new ArrayList<>(command);
         values("--dependency").forEach(dependency -> names.add(dependency.split("=", 2)[0]));
 
-        addInput();
+        addInput(log);
         addOutputs();
         seen.otherTopics().forEach(topic -> add("--create-topic", topic));
-        seen.servers().forEach(this::addDependency);
+        servers().forEach(this::addDependency);
         add(Stream.concat(Stream.of("--"), this.command.stream()).toArray(String[]::new));
         if (lines.stream().anyMatch(line -> line.contains(Secrets.MASK))) {
             lines.add(0, "# Put your secrets back in place of " + Secrets.MASK + ".");
@@ -72,6 +77,10 @@ public final class FoundOptions {
         return given.stream().filter(typed -> typed.name().equals(option)).flatMap(typed -> typed.value().stream());
     }
 
+    private boolean isGiven(String... options) {
+        return given.stream().anyMatch(typed -> List.of(options).contains(typed.name()));
+    }
+
     private void add(String... arguments) {
         lines.add(toLine(arguments));
     }
@@ -87,41 +96,55 @@ public final class FoundOptions {
                 .collect(Collectors.joining(" "));
     }
 
-    private void addInput() {
+    private void addInput(List<String> log) {
         seen.input().ifPresent(topic -> add(InputSource.TOPIC, topic));
         if (seen.input().isEmpty()) {
-            seen.ports()
-                    .forEach(port -> suggest(
-                            "The application listens on the port " + port
-                                    + ". If requests drive it, fill in their path:",
-                            InputSource.URL,
-                            "http://127.0.0.1:" + port + "/PATH"));
+            lines.add("# The application read no topic. If it should read one, look for the reason in its log.");
+            for (int port : seen.ports()) {
+                String reason = "Only if the port " + port + " takes its input, and isn't for administration, add:";
+                suggest(reason, InputSource.URL, "http://127.0.0.1:" + port + "/PATH");
+            }
         }
         given.forEach(typed -> add(
                 Stream.concat(Stream.of(typed.name()), typed.value().stream()).toArray(String[]::new)));
 
-        seen.furtherInputs()
-                .forEach(topic -> suggest(
-                        "The application also reads " + topic
-                                + ". For a join, add this. Otherwise, test it in another run:",
-                        InputSource.TOPIC,
-                        topic));
-
-        boolean hasOwnValue = Stream.concat(values(InputSource.VALUE), values(InputSource.FILE))
-                .findAny()
-                .isPresent();
-        if (seen.input().isPresent() && values(InputSource.KEY).findAny().isEmpty() && !isComplete()) {
-            suggest(
-                    "The key of each record is its ID, as text. For a LongDeserializer, use this:",
-                    InputSource.KEY,
-                    "{id.long}");
+        if (seen.input().isPresent() && !isGiven(InputSource.KEY) && !isComplete()) {
+            addKey(NUMBER_ERROR.matcher(String.join("\n", log)));
         }
-        if (!hasOwnValue && mayHaveInput() && !isComplete()) {
+        if (!isGiven(InputSource.VALUE, InputSource.FILE) && mayHaveInput() && !isComplete()) {
             suggest(
                     "Each record has this value. If the application has logged a missing field, add it here:",
                     InputSource.VALUE,
                     TemplateInput.DEFAULT_VALUE);
         }
+
+        for (String topic : seen.furtherInputs()) {
+            String advice = "For a join, add this. Otherwise, test it in another run:";
+            suggest("The application also reads " + topic + ". " + advice, InputSource.TOPIC, topic);
+        }
+    }
+
+    private void addKey(Matcher error) {
+        if (error.find() && !isGiven("--keys", InputSource.FILE)) {
+            lines.add("# The logged error asks for a binary number. If it concerns the value, use --input-value.");
+            add(InputSource.KEY, "{id." + error.group(1).toLowerCase(Locale.ROOT) + "}");
+        } else {
+            suggest("Each key is an ID, as text. For a binary key, use {id.int} or:", InputSource.KEY, "{id.long}");
+        }
+    }
+
+    /** Includes the URLs in the command, because an application may connect only once it accepts a record. */
+    private List<String> servers() {
+        Set<Integer> knownPorts = new HashSet<>(seen.ports());
+        Stream.concat(seen.servers().stream(), values("--dependency"))
+                .forEach(text -> ServerAddress.findIn(text).forEach(server -> knownPorts.add(server.port())));
+        Stream<String> unused = URL_HOSTS
+                .matcher(String.join(" ", secrets.hide(command)))
+                .results()
+                .flatMap(hosts -> ServerAddress.findIn(hosts.group()).stream())
+                .filter(server -> !knownPorts.contains(server.port()))
+                .map(ServerAddress::toString);
+        return Stream.concat(seen.servers().stream(), unused).distinct().toList();
     }
 
     private void addOutputs() {
@@ -131,8 +154,7 @@ public final class FoundOptions {
             add("--compare", "records");
         }
         if (mayHaveInput() && seen.outputs().stream().allMatch(OutputRoles::suggestsDeadLetters)) {
-            String rows = Stream.concat(
-                            values("--dependency").map(text -> text.split("=", 2)[1]), seen.servers().stream())
+            String rows = Stream.concat(values("--dependency").map(text -> text.split("=", 2)[1]), servers().stream())
                     .map(address -> ServerAddress.parse(address, "--dependency"))
                     .map(server -> String.format(Locale.ROOT, kindOf(server).rows, server.host(), server.port()))
                     .filter(text -> !text.isEmpty())
@@ -166,7 +188,7 @@ public final class FoundOptions {
                 ? "localhost|127\\.0\\.0\\.1"
                 : Pattern.quote(server.host());
         Pattern inCommand = Pattern.compile("(?<![\\w.])(" + hosts + "):" + server.port() + "(?!\\d)");
-        if (command.stream().anyMatch(inCommand.asPredicate())) {
+        if (seen.servers().contains(address) && command.stream().anyMatch(inCommand.asPredicate())) {
             command.replaceAll(word -> inCommand.matcher(word).replaceAll(placeholder));
             add("--dependency", name + "=" + address);
         } else {

@@ -55,7 +55,7 @@ public final class InputOptions {
     @Option(
             names = InputSource.KEY,
             paramLabel = "TEMPLATE",
-            description = "Feed this key instead. {id.long} is the ID as eight bytes, for a LongDeserializer.")
+            description = "Feed this key instead. {id.int} and {id.long} are the ID as four and eight bytes.")
     List<String> keyTemplates = new ArrayList<>();
 
     @Option(

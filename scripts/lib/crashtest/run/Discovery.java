@@ -49,7 +49,7 @@ public final class Discovery {
         options.validate();
         Timeouts timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);
         AppSetup setup = options.toSetup(timeouts, true, common);
-        Path directory = createDirectory();
+        Path directory = createDirectory(out);
 
         PrivateCluster cluster = PrivateCluster.in(
                 CrashTestRun.clustersDirectory(),
@@ -58,6 +58,7 @@ public final class Discovery {
                 common,
                 LabJournal.messages("en"));
         try (RunLock lock = cluster.reserve();
+                RunLock directoryLock = RunLock.take(directory, "The directory " + directory, "a crash-test");
                 AutoCloseable nodes = cluster::discard;
                 HistoryFile history = new HistoryFile(directory, Families.CODEC)) {
             common.say("Without --input, crash-test only looks for the options. Starting a Kafka cluster ...");
@@ -75,6 +76,7 @@ public final class Discovery {
                 Observation seen = new AppProbe(session, connection).run(line -> common.say("%s", Cli.printable(line)));
                 var found = new FoundOptions(
                         seen,
+                        session.describeLog(),
                         options.repeatedOptions(),
                         options.command(),
                         setup.run().secrets());
@@ -84,12 +86,13 @@ public final class Discovery {
         }
     }
 
-    private Path createDirectory() throws IOException, InterruptedException {
+    static Path createDirectory(Optional<OutDirectory> out) throws IOException, InterruptedException {
         if (out.isEmpty()) {
             return OwnFiles.create(Path.of("runs"), LabFolder.name(Clock.systemDefaultZone()));
         }
         out.get().prepare();
-        return Files.createDirectories(out.get().path());
+        LabFolder.markAsRun(Files.createDirectories(out.get().path()), "crash-test");
+        return out.get().path();
     }
 
     /** An application that rejects the records may still write them to a dead-letter topic. */
@@ -125,12 +128,10 @@ public final class Discovery {
         }
 
         String next = Invocation.adaptCommand(Invocation.command("crash-test", List.of("@" + file)));
-        common.say(
-                found.isComplete()
-                        ? "Nothing has been tested yet. The options are in %s. To run the test: %s"
-                        : "Nothing has been tested yet. Complete the options in %s, and then run: %s",
-                Cli.printable(file),
-                Cli.printable(next));
+        String advice = found.isComplete()
+                ? "The options are in %s. To run the test"
+                : "Complete the options in %s, and then run";
+        common.say("Nothing has been tested yet. " + advice + ": %s", Cli.printable(file), Cli.printable(next));
         return found.isComplete() ? Cli.OK : Cli.INCOMPLETE;
     }
 }

@@ -19,8 +19,8 @@ import scripts.lib.experiments.engine.LabFolder;
  * @param ownFiles the files that other options of this command write, which may be in the directory too
  */
 public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
-    /** A run's marker stays, so that an interrupted deletion leaves a directory that can be replaced. */
-    private static final Pattern MARKER = Pattern.compile("\\.kraft-lab");
+    /** The marker stays in case the deletion is interrupted, and the options stay because users edit them. */
+    private static final Pattern KEPT = Pattern.compile("\\.kraft-lab|crash-test\\.args");
 
     private static final Pattern LOCK = Pattern.compile("\\.kraft-lab-lock");
 
@@ -78,7 +78,7 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
     private List<Path> findEarlierResults(Path directory) throws IOException, InterruptedException {
         boolean isRun = LabFolder.isRun(directory);
         List<Path> entries = entries(directory).stream()
-                .filter(entry -> !matches(LOCK, entry) && !(isRun && matches(MARKER, entry)))
+                .filter(entry -> !matches(LOCK, entry) && !(isRun && matches(KEPT, entry)))
                 .filter(entry -> !(directory.equals(path) && matches(UNDELETABLE, entry)))
                 .toList();
         boolean isExploration = entries.stream().anyMatch(OutDirectory::isTrial);

@@ -66,6 +66,11 @@ public final class LabFolder implements Closeable {
         }
     }
 
+    /** Marks the directory of a run that doesn't use the engine. */
+    public static void markAsRun(Path directory, String command) throws IOException {
+        OwnFiles.mark(directory, RUN, command, "a run with the same --out and --replace replaces its files");
+    }
+
     /** Returns true if a run has marked the directory as its own. */
     public static boolean isRun(Path directory) {
         return OwnFiles.isMarked(directory, RUN);

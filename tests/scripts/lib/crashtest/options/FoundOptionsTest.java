@@ -21,7 +21,9 @@ class FoundOptionsTest {
     @TempDir
     Path directory;
 
-    private static FoundOptions find(Optional<String> input, List<String> outputs, String... command) {
+    private List<String> log = List.of();
+
+    private FoundOptions find(Optional<String> input, List<String> outputs, String... command) {
         var seen = new Observation(
                 input,
                 List.of("payments"),
@@ -31,7 +33,7 @@ class FoundOptionsTest {
                 List.of("127.0.0.1:5432"),
                 List.of(8080),
                 Optional.empty());
-        return new FoundOptions(seen, List.of(), List.of(command), Secrets.in(List.of(command), Map.of()));
+        return new FoundOptions(seen, log, List.of(), List.of(command), Secrets.in(List.of(command), Map.of()));
     }
 
     private List<String> readBack(FoundOptions found) throws IOException {
@@ -85,5 +87,36 @@ class FoundOptionsTest {
                 List.of("Put your secrets back", "--input-url http://127.0.0.1:8080/", "psql -h", "--dependency db=")) {
             assertTrue(found.lines().toString().contains(text), found.lines().toString());
         }
+    }
+
+    @Test
+    void theErrorOfADeserializerSelectsTheKey() {
+        Map.of("Integer", "{id.int}", "Long", "{id.long}").forEach((type, key) -> {
+            log = List.of("SerializationException: Size of data received by " + type + "Deserializer is wrong");
+
+            assertTrue(find(Optional.of("orders"), List.of(), "app").lines().contains("--input-key " + key));
+        });
+    }
+
+    @Test
+    void anUnusedUrlIsSuggestedAsADependency() {
+        FoundOptions found = find(
+                Optional.of("orders"),
+                List.of(),
+                "app:17",
+                "jdbc:mysql://shop:1234@localhost:3306/shop",
+                "jdbc:postgresql://localhost:5432/shop",
+                "--listen=http://localhost:8080");
+
+        assertEquals(
+                List.of("--dependency db=127.0.0.1:5432", "# --dependency db2=localhost:3306"),
+                found.lines().stream()
+                        .filter(line -> line.contains("--dependency"))
+                        .toList());
+    }
+
+    @Test
+    void theFirstLineSaysThatNoTopicWasRead() {
+        assertTrue(find(Optional.empty(), List.of(), "app").lines().get(0).contains("read no topic"));
     }
 }

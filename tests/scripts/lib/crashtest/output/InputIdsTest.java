@@ -153,4 +153,15 @@ class InputIdsTest {
 
         assertTrue(OutputAdvice.suggest(listed("a", "b"), totals).endsWith("Add --compare final-values."));
     }
+
+    @Test
+    void anIntegerKeyHasFourBytes() {
+        InputRecords input = new TemplateInput(List.of(record("{id.int}", "text")));
+
+        assertEquals(Integer.BYTES, input.get(7).key().length);
+        assertEquals(
+                Integer.parseInt(input.id(7)),
+                ByteBuffer.wrap(input.get(7).key()).getInt());
+        assertEquals(7, input.sourceOf(input.get(7), RecordId.KEY));
+    }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -133,5 +134,17 @@ class OutDirectoryTest {
         new OutDirectory(exploration, true, Set.of()).prepare();
 
         assertEquals(List.of(), names(exploration));
+    }
+
+    @Test
+    void replacesARunWithoutInputButKeepsItsOptions() throws Exception {
+        OutDirectory out = new OutDirectory(temp.resolve("out"), true, Set.of());
+        Path run = Discovery.createDirectory(Optional.of(out));
+        Files.createFile(run.resolve("app-1.log"));
+        Files.createFile(run.resolve("crash-test.args"));
+
+        out.prepare();
+
+        assertEquals(List.of("crash-test.args"), names(run));
     }
 }

@@ -77,7 +77,7 @@ class CrashTestExampleTest {
 
         assertEquals(0, run.fault("No fault").whole("lost"));
         assertTrue(run.fault("Crash with unacknowledged writes").whole("lost") > 0, run.text());
-        assertTrue(run.text().contains("before Kafka had acknowledged the output for offset"), run.text());
+        assertTrue(run.text().contains("before Kafka had acknowledged its output"), run.text());
         assertTrue(
                 run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
         assertEquals(Files.readString(scenario), Files.readString(run.out().resolve("failure.txt")));

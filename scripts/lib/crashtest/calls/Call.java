@@ -34,6 +34,11 @@ public record Call(
         return target + ": " + label.orElseGet(() -> content.length() + " bytes");
     }
 
+    /** Returns the name that every attempt at this call has, whatever its headers or its size are. */
+    public CallName genericName() {
+        return CallName.of(target, label);
+    }
+
     /** Returns a text that is the same for calls that differ only in numbers, IDs or the values of SQL statements. */
     public String kind() {
         return detail.isEmpty() ? name() : name() + " " + Integer.toHexString(detail.hashCode());

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.calls;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class CallReader {
     private final SortedSet<String> words = new TreeSet<>();
     private String label = "";
     private String content = "";
+    private List<String> joinedLabels = List.of();
     private boolean isInCall;
     private long callStartNanos;
     private Optional<Call> endedCall = Optional.empty();
@@ -39,6 +41,11 @@ final class CallReader {
         Optional<Request> main = requests.stream()
                 .filter(this::beginsCall)
                 .min(Comparator.comparing(request -> request.label().equals(Call.BEGIN)));
+        joinedLabels = new ArrayList<>(requests.stream()
+                .filter(request -> request.role() != Request.Role.BODY)
+                .map(Request::label)
+                .toList());
+        main.ifPresent(request -> joinedLabels.remove(request.label()));
         if (main.isEmpty()) {
             addWords(requests);
             return Optional.empty();
@@ -51,6 +58,11 @@ final class CallReader {
         boolean lacksBody = main.get().bodyBytes() > 0
                 && requests.stream().noneMatch(request -> request.role() == Request.Role.BODY);
         return Optional.of(currentCall(lacksBody ? "\n" + main.get().bodyBytes() : ""));
+    }
+
+    /** Returns the requests in the latest bytes that didn't begin a call. */
+    List<String> joinedLabels() {
+        return joinedLabels;
     }
 
     /** Returns a way to give the latest call an error. The bytes are those that began it. */

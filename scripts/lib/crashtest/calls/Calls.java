@@ -62,6 +62,11 @@ public final class Calls implements Interceptor {
     }
 
     @Override
+    public void onJoined(Object connection, String label) {
+        interceptors.forEach(interceptor -> interceptor.onJoined(connection, label));
+    }
+
+    @Override
     public void onResponse(Object connection, String bytes) {
         interceptors.forEach(interceptor -> interceptor.onResponse(connection, bytes));
     }

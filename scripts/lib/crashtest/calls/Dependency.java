@@ -123,6 +123,11 @@ public final class Dependency implements Server, Closeable {
         }
 
         @Override
+        public void onJoined(Object connection, String label) {
+            interceptor.onJoined(connection, label);
+        }
+
+        @Override
         public void onResponse(Object connection, String bytes) {
             interceptor.onResponse(connection, bytes);
         }

@@ -37,8 +37,14 @@ final class DependencyConnection implements Tap {
     @Override
     public Action onRequest(ByteBuffer buffer) {
         String bytes = decode(buffer);
-        Optional<Call> call = calls.onRequest(bytes);
+        Action action = onRequest(bytes, calls.onRequest(bytes));
+        calls.joinedLabels().forEach(label -> policy.onJoined(calls, label));
+        return action;
+    }
+
+    private Action onRequest(String bytes, Optional<Call> call) {
         if (held.isPresent()) {
+            call.ifPresent(waiting -> policy.onJoined(calls, waiting.label().orElse("")));
             held.get().append(bytes);
             return Action.WITHHOLD;
         }

@@ -11,4 +11,7 @@ public interface Interceptor {
      * @param bytes are Latin-1 text, and must never be shown or stored
      */
     default void onResponse(Object connection, String bytes) {}
+
+    /** Sees a request that gets no treatment of its own, because it joins the open call or waits behind it. */
+    default void onJoined(Object connection, String label) {}
 }

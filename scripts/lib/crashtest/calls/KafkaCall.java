@@ -13,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record KafkaCall(int instance, String label, List<TopicPartition> outputPartitions, List<Integer> inputs) {
     public static final String COMMIT = "commit";
+    static final String WRITE = "write to ";
 
     public static KafkaCall commit(int instance) {
         return new KafkaCall(instance, COMMIT, List.of(), List.of());
@@ -20,7 +21,7 @@ public record KafkaCall(int instance, String label, List<TopicPartition> outputP
 
     public static KafkaCall write(
             int instance, Collection<String> topics, List<TopicPartition> outputPartitions, List<Integer> inputs) {
-        return new KafkaCall(instance, "write to " + String.join(", ", topics), outputPartitions, inputs);
+        return new KafkaCall(instance, WRITE + String.join(", ", topics), outputPartitions, inputs);
     }
 
     Call toCall() {

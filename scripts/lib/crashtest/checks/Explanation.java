@@ -70,10 +70,10 @@ public record Explanation(
         Finding.Cause lead = group.get(0);
         Function<Finding.Cause, String> rowOf =
                 cause -> history.periods().get(cause.period()).title();
+        String row = rowOf.apply(lead) + ": ";
         String opening = lead.story()
-                .filter(story -> story.signature().detail().isPresent())
-                .map(story -> story.headline() + " ")
-                .orElse("");
+                .map(story -> (story.signature().detail().isPresent() ? row : "") + story.headline() + " ")
+                .orElse(row);
         List<String> occasions = group.stream()
                 .flatMap(cause -> cause.story().stream())
                 .map(Story::occasion)
@@ -81,7 +81,7 @@ public record Explanation(
                 .skip(1)
                 .toList();
         return new Explanation(
-                (rowOf.apply(lead) + ": " + opening + lead.text()).strip(),
+                (opening + lead.text()).strip(),
                 lead.story(),
                 lead.text(),
                 group.stream().map(rowOf).collect(Collectors.toSet()),

@@ -2,8 +2,10 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -33,7 +35,9 @@ final class IdCheck implements HistoryCheck {
         private final History history;
         private final IdCopies copies;
         private final Exemptions exemptions;
-        private final Causes causes;
+        private final MissingRecords missingRecords;
+        private final Map<Excuse, Integer> excused = new EnumMap<>(Excuse.class);
+        private final int fedRecords;
         private final Differences differences;
         private final String destination;
         private final String noun;
@@ -42,7 +46,7 @@ final class IdCheck implements HistoryCheck {
         private long neverSeenWithoutFault;
         private long lostByKafka;
         private long vanishedFromSink;
-        private long unverifiable;
+        private long arrived;
 
         /** The last missing record whose output the application may not have sent yet. */
         private OptionalInt lastUnexplained = OptionalInt.empty();
@@ -51,22 +55,29 @@ final class IdCheck implements HistoryCheck {
             this.history = history;
             copies = new IdCopies(history);
             exemptions = history.exemptions;
-            causes = new Causes(history, copies);
+            missingRecords = new MissingRecords(history, copies);
             destination = history.isMirrored()
                     ? history.roles.describeEnds().replaceFirst(Entry.Header.SINK + " or", "both the sink and")
                     : history.roles.describeEnds();
             noun = history.hasHttpInput() ? "accepted requests" : "input records";
             truncatedInput = history.inputs.truncated();
 
-            int[] acknowledged = IntStream.range(0, history.drainedInputs())
-                    .filter(history.inputs::isAcknowledged)
-                    .filter(index -> !exemptions.isUnchecked(index)
-                            && !(exemptions.mayBeLost(index) && copies.copies(index) == 0))
-                    .toArray();
-            differences = new Differences(acknowledged.length);
-            IntStream.of(acknowledged)
-                    .filter(index -> copies.copies(index) == 0)
-                    .forEach(this::addMissing);
+            fedRecords = Math.max(
+                    history.inputs.count(),
+                    history.last(Entry.End.class).map(Entry.End::inputs).orElse(0));
+            differences = new Differences(IntStream.range(0, fedRecords)
+                    .filter(index -> excuseOf(index).isEmpty())
+                    .count());
+            for (int index = 0; index < fedRecords; index++) {
+                Optional<Excuse> excuse = excuseOf(index);
+                if (excuse.isPresent()) {
+                    excused.merge(excuse.get(), 1, Integer::sum);
+                } else if (copies.copies(index) > 0) {
+                    arrived++;
+                } else {
+                    addMissing(index);
+                }
+            }
             IntStream.range(0, history.inputs.count())
                     .filter(history.inputs::has)
                     .forEach(this::addDuplicates);
@@ -89,6 +100,19 @@ final class IdCheck implements HistoryCheck {
             }
         }
 
+        private Optional<Excuse> excuseOf(int index) {
+            if (index >= history.drainedInputs()) {
+                return Optional.of(Excuse.UNFINISHED);
+            } else if (exemptions.isUnchecked(index)) {
+                return Optional.of(Excuse.BAD);
+            } else if (!history.inputs.isAcknowledged(index)) {
+                return Optional.of(Excuse.UNACKNOWLEDGED);
+            }
+            return exemptions.mayBeLost(index) && copies.copies(index) == 0
+                    ? Optional.of(Excuse.SKIPPED)
+                    : Optional.empty();
+        }
+
         /** Then the output isn't late, but its IDs are in another place. */
         private boolean hasOnlyUnidentifiedOutput() {
             Set<Boolean> areIdentified = new HashSet<>();
@@ -101,24 +125,25 @@ final class IdCheck implements HistoryCheck {
         private void addMissing(int index) {
             int period = history.periodOfInput(index).number;
             Optional<Integer> removal = copies.removalFromSink(index);
-            if (causes.isLostByKafka(index)) {
+            if (missingRecords.kindOf(index) == MissingRecords.Kind.LOST_BY_KAFKA) {
                 lostByKafka++;
                 period = TopicOutput.periodOfVanishing(history, period);
             } else if (removal.isPresent()) {
                 // In an aborted run, the last result of the output command may come from a dead application.
                 if (!history.isComplete()
                         && history.periods().get(removal.get()).end().isEmpty()) {
+                    excused.merge(Excuse.UNFINISHED, 1, Integer::sum);
                     return;
                 }
                 vanishedFromSink++;
                 period = removal.get();
             } else if (truncatedInput.get(index)) {
-                unverifiable++;
+                excused.merge(Excuse.TRUNCATED, 1, Integer::sum);
                 return;
             } else if (period == 0) {
                 neverSeenWithoutFault++;
             }
-            if (!causes.isLostByKafka(index) && causes.mayBeLate(index)) {
+            if (missingRecords.mayBeLate(index)) {
                 lastUnexplained = OptionalInt.of(index);
             }
             differences.addInput(Differences.Kind.LOST, period, index, history.inputs.id(index));
@@ -170,8 +195,11 @@ final class IdCheck implements HistoryCheck {
         private void report() {
             String expected = Quantity.of(differences.expected);
             String valid = exemptions.hasUnchecked() ? " valid" : "";
-            findings.add(new Finding.Counts(
-                    differences, "All " + expected + valid + " " + noun + " reached " + destination));
+            int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
+            String share =
+                    skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);
+            findings.add(new Finding.Counts(differences, share + valid + " " + noun + " reached " + destination));
+            findings.addAll(Excuse.account(fedRecords, arrived, differences.total(Differences.Kind.LOST), excused));
             findings.add(new Finding.Untested("The values of the output records. "
                     + (history.header.sink()
                             ? "Make the output command print only the rows whose values are right."
@@ -191,8 +219,9 @@ final class IdCheck implements HistoryCheck {
                 history.last(Entry.Hint.class).ifPresent(hint -> findings.add(new Finding.Note(hint.text())));
             }
             Duplicates.failure(history, differences).ifPresent(findings::add);
-            findings.addAll(causes.explain(differences));
+            findings.addAll(new RowStories(history, copies).tell(differences, missingRecords));
 
+            int unverifiable = excused.getOrDefault(Excuse.TRUNCATED, 0);
             if (unverifiable > 0) {
                 findings.add(new Finding.Doubt("Kafka lost " + Quantity.of(unverifiable, "acknowledged input record")
                         + ", so the application may never have received that input."));

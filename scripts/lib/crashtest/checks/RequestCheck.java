@@ -112,9 +112,10 @@ public final class RequestCheck implements HistoryCheck {
                 countsByPeriod.keySet()));
         findings.add(new Finding.Field("partial", partial.length));
         IntStream.of(partial)
-                .filter(index -> !history.exemptions.areLossesExplained(history.periodOfInput(index).number))
+                .filter(index -> !history.exemptions.hasOwnStory(index))
                 .limit(1)
-                .forEach(index -> findings.add(Causes.explainPartial(history, copies, index)));
+                .forEach(index -> findings.add(new RowStories(history, copies)
+                        .ofLoss(history.periodOfInput(index), index, MissingRecords.Kind.PARTIAL)));
         countsByPeriod.forEach((period, count) ->
                 findings.add(new Finding.RowNote(period, Quantity.of(count) + " in one output only")));
         if (LateOutput.isPossible(history, copies, partial[partial.length - 1])) {

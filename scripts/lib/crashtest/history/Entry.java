@@ -124,7 +124,11 @@ public interface Entry {
         SENT_WITHOUT_ACKS,
         ACKNOWLEDGED_IN_TRANSACTION,
         ACKNOWLEDGED_BY_LEADER,
-        ACKNOWLEDGED
+        ACKNOWLEDGED;
+
+        public boolean isStored() {
+            return compareTo(REJECTED) > 0;
+        }
     }
 
     /** The proxy saw a write to a topic, which contained the output for these input records. */

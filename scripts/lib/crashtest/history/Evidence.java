@@ -16,14 +16,26 @@ public final class Evidence {
      *
      * @param continuesTransaction true if the call directly follows another statement of its transaction
      * @param background true if the call comes after a poll has fetched the record from a dependency
+     * @param committedBy the number of the call that ends its transaction, or else its own
+     * @param batch the labels of the other requests that are sent together with it
      */
     @Op("usual-call")
-    public record UsualCall(int number, String name, boolean continuesTransaction, boolean background)
+    public record UsualCall(
+            int number,
+            String name,
+            boolean continuesTransaction,
+            boolean background,
+            Optional<Integer> committedBy,
+            List<String> batch)
             implements Entry {}
 
-    /** A single input record is fed, and its calls are recorded until the next such entry. */
+    /** The record of a cell is fed. Its calls are recorded until the table ends. */
     @Op("focus")
     public record Focus(int input) implements Entry {}
+
+    /** A cell is about to send SIGTERM to an instance. */
+    @Op("sigterm")
+    public record Sigterm(int instance) implements Entry {}
 
     public enum CallResult {
         /** The call went to the server. */

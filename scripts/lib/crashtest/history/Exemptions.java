@@ -12,7 +12,7 @@ public final class Exemptions {
     private final BitSet fedTwice = new BitSet();
     private final BitSet optional = new BitSet();
     private final BitSet mayBeDeadLetters = new BitSet();
-    private final BitSet explainedPeriods = new BitSet();
+    private final BitSet withOwnStory = new BitSet();
     private final Map<Integer, String> skipExplanations = new HashMap<>();
     private boolean mayHandOver;
 
@@ -35,9 +35,9 @@ public final class Exemptions {
         mayBeDeadLetters.set(input);
     }
 
-    /** The family's own check explains the losses of this period more precisely. */
-    public void explainLosses(int period) {
-        explainedPeriods.set(period);
+    /** The family's own check tells what happened to this input record. */
+    public void tellOwnStory(int input) {
+        withOwnStory.set(input);
     }
 
     /** @param text continues a sentence which says that the application committed records without any output */
@@ -78,8 +78,8 @@ public final class Exemptions {
         return mayBeDeadLetters.stream();
     }
 
-    public boolean areLossesExplained(int period) {
-        return explainedPeriods.get(period);
+    public boolean hasOwnStory(int input) {
+        return withOwnStory.get(input);
     }
 
     public Optional<String> explanationOfSkips(int period) {

@@ -1,100 +1,108 @@
 package scripts.lib.crashtest.story;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.history.Evidence;
+import java.util.Set;
+import scripts.lib.crashtest.story.TraceEvent.Arrival;
+import scripts.lib.crashtest.story.TraceEvent.Attempt;
+import scripts.lib.crashtest.story.TraceEvent.Boundary;
+import scripts.lib.crashtest.story.TraceEvent.Delivery;
+import scripts.lib.crashtest.story.TraceEvent.Disappearance;
+import scripts.lib.crashtest.story.TraceEvent.Response;
+import scripts.lib.crashtest.story.TraceEvent.Restart;
+import scripts.lib.crashtest.story.TraceEvent.Sigterm;
 
-/** Turns the events of a record's life into the lines of its story. */
+/** Turns a trace into the lines of a story. */
 public final class Narrator {
     private static final int MAX_LINES = 20;
     private static final int KEPT_LAST_LINES = 6;
 
-    private final List<Story.Line> lines = new ArrayList<>();
+    private final RecordTrace trace;
+    private final Optional<String> hitResult;
     private final boolean hasSeveralInstances;
-    private boolean isDelivered;
-    private boolean isCrashTold;
-    private Optional<Story.Line> latest = Optional.empty();
-    private int repetitions;
+    private final Set<String> told = new HashSet<>();
 
-    public Narrator(RecordLife life) {
-        hasSeveralInstances = life.events.stream()
-                        .mapToInt(RecordLife.Event::instance)
-                        .filter(instance -> instance > 0)
+    /** @param hitResult stands beside the call that a fault has hit, in place of the words for its outcome */
+    public Narrator(RecordTrace trace, Optional<String> hitResult) {
+        this.trace = trace;
+        this.hitResult = hitResult;
+        hasSeveralInstances = trace.events().stream()
+                        .map(TraceEvent::instance)
+                        .filter(number -> number > 0)
                         .distinct()
                         .count()
                 > 1;
     }
 
-    /** Tells a life whose calls have no numbers. */
-    public static List<Story.Line> tell(RecordLife life) {
-        Narrator narrator = new Narrator(life);
-        life.events.forEach(event -> narrator.add(event, "", ""));
-        return narrator.lines();
-    }
+    public List<Story.Line> tell() {
+        List<TraceEvent> events = trace.events().stream()
+                .filter(event -> !(event instanceof Boundary))
+                .toList();
 
-    /** @param result replaces the usual words for a call's result, unless it is empty */
-    public void add(RecordLife.Event event, String number, String result) {
-        switch (event.kind()) {
-            case DELIVERY -> {
-                String receiver = hasSeveralInstances ? " to instance " + event.instance() : "";
-                addLine(Story.Line.remark("Kafka delivered the record" + receiver + (isDelivered ? " again." : ".")));
-                isDelivered = true;
-            }
-            case RESPONSE -> addLine(Story.Line.remark(event.text()));
-            case RESTART -> addRestart(event);
-            case CALL -> {
-                String caller = hasSeveralInstances ? " (instance " + event.instance() + ")" : "";
-                addLine(new Story.Line(number, event.text() + caller, result.isEmpty() ? describe(event) : result));
-                isCrashTold |= result.startsWith("crashed");
+        List<Story.Line> lines = new ArrayList<>();
+        int repetitions = 1;
+        for (int index = 0; index < events.size(); index++) {
+            TraceEvent event = events.get(index);
+            if (event instanceof Attempt
+                    && index + 1 < events.size()
+                    && events.get(index + 1).equals(event)) {
+                repetitions++;
+            } else {
+                lines.add(
+                        event instanceof Attempt attempt
+                                ? describe(attempt, repetitions)
+                                : Story.Line.remark(describe(event)));
+                repetitions = 1;
             }
         }
-    }
-
-    private static String describe(RecordLife.Event call) {
-        if (!call.remark().isEmpty()) {
-            return call.remark();
+        if (!events.isEmpty() && events.get(events.size() - 1) instanceof Restart) {
+            lines.add(Story.Line.remark("Nothing more happened to the record."));
         }
-        return call.result() == Evidence.CallResult.DONE ? "done" : "failed";
-    }
 
-    private void addRestart(RecordLife.Event event) {
-        String ending = switch (event.text()) {
-            case "crashed" -> "was killed";
-            case "stopped", "killed" -> "got SIGTERM";
-            case Entry.Instance.EXITED -> "exited";
-            default -> "stopped working";
-        };
-        String subject = hasSeveralInstances ? "Instance " + event.instance() : "The application";
-        addLine(Story.Line.remark((isCrashTold ? "" : subject + " " + ending + ". ") + "After the restart:"));
-        isCrashTold = false;
-    }
-
-    private void addLine(Story.Line line) {
-        repetitions = latest.equals(Optional.of(line)) ? repetitions + 1 : 1;
-        latest = Optional.of(line);
-        if (repetitions == 1) {
-            lines.add(line);
-        } else if (!line.result().isEmpty()) {
-            lines.set(
-                    lines.size() - 1,
-                    new Story.Line(line.number(), line.text(), line.result() + ", " + repetitions + " times"));
-        }
-    }
-
-    /** Leaves out the middle of a long story. */
-    public List<Story.Line> lines() {
-        List<Story.Line> told = new ArrayList<>(lines);
-        if (latest.filter(line -> line.text().endsWith(":")).isPresent()) {
-            told.add(Story.Line.remark("Nothing more happened to the record."));
-        }
-        if (told.size() > MAX_LINES) {
-            List<Story.Line> middle = told.subList(MAX_LINES - KEPT_LAST_LINES - 1, told.size() - KEPT_LAST_LINES);
+        if (lines.size() > MAX_LINES) {
+            List<Story.Line> middle = lines.subList(MAX_LINES - KEPT_LAST_LINES - 1, lines.size() - KEPT_LAST_LINES);
             Story.Line gap = Story.Line.remark("... " + middle.size() + " further lines ...");
             middle.clear();
             middle.add(gap);
         }
-        return told;
+        return lines;
+    }
+
+    private Story.Line describe(Attempt attempt, int repetitions) {
+        return new Story.Line(
+                attempt.usual().map(call -> String.valueOf(call.number())).orElse(""),
+                attempt.name() + (hasSeveralInstances ? " (instance " + attempt.instance() + ")" : ""),
+                hitResult.filter(text -> attempt.isHit()).orElse(attempt.outcome().text)
+                        + (repetitions > 1 ? ", " + repetitions + " times" : ""));
+    }
+
+    private String describe(TraceEvent event) {
+        String subject = hasSeveralInstances ? "Instance " + event.instance() : "The application";
+        if (event instanceof Delivery) {
+            return onceOrAgain(
+                    "Kafka delivered the record", hasSeveralInstances ? " to instance " + event.instance() : "");
+        } else if (event instanceof Arrival arrival) {
+            return onceOrAgain(
+                    (arrival.isTombstone() ? "A tombstone" : "The record") + " appeared in " + arrival.output(), "");
+        } else if (event instanceof Disappearance removal) {
+            return "The record disappeared from " + removal.output() + ".";
+        } else if (event instanceof Restart restart) {
+            return subject + " " + restart.ending().text + ". After the restart:";
+        } else if (event instanceof Response response) {
+            return switch (response.outcome()) {
+                case ACKNOWLEDGED -> "The application accepted the request.";
+                case FAILED -> "The application rejected the request.";
+                case INDETERMINATE -> "The request got no response.";
+            };
+        }
+        return event instanceof Sigterm
+                ? subject + " got SIGTERM."
+                : "The application began to fetch at a later offset.";
+    }
+
+    private String onceOrAgain(String fact, String detail) {
+        return fact + detail + (told.add(fact) ? "." : " again.");
     }
 }

@@ -22,7 +22,7 @@ public record Story(int input, String headline, String occasion, List<Line> line
      * @param mechanisms those that fit the evidence, or none if no known one does
      * @param detail is present if the record's own calls are known, and then tells two bugs with one mechanism apart
      */
-    public record Signature(Set<Mechanism> mechanisms, Optional<String> detail) {
+    public record Signature(Set<Mechanism> mechanisms, Optional<Object> detail) {
         public boolean isProved() {
             return mechanisms.size() == 1;
         }

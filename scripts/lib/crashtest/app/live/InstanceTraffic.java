@@ -16,6 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -95,8 +96,10 @@ final class InstanceTraffic implements TrafficObserver {
     private final Deliveries deliveries;
     private final ClientActivity activity = new ClientActivity();
 
-    /** The transactional IDs whose open transactions contain new offsets. */
-    private final Set<String> transactionsWithOffsets = ConcurrentHashMap.newKeySet();
+    /** The new offsets in the open transaction of each transactional ID. */
+    private final Map<String, NewOffsets> offsetsByTransaction = new ConcurrentHashMap<>();
+
+    private record NewOffsets(String group, Map<String, Long> offsets) {}
 
     /** The offset at which the current process began to fetch each input partition. */
     final Map<TopicPartition, Long> firstFetches = new ConcurrentHashMap<>();
@@ -122,6 +125,7 @@ final class InstanceTraffic implements TrafficObserver {
         isReady = false;
         endOffsetPolls.clear();
         firstFetches.clear();
+
         commitGaps.onStart();
         onResume();
     }
@@ -319,7 +323,7 @@ final class InstanceTraffic implements TrafficObserver {
                     .forEach(entry -> committed.put(
                             partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
         }
-        return recordCommit(request.groupId(), committed) ? fireCommit(ApiKeys.OFFSET_COMMIT) : null;
+        return fireCommit(ApiKeys.OFFSET_COMMIT, findNewOffsets(request.groupId(), committed), () -> {});
     }
 
     private ResponseHandler onTransactionalCommit(TxnOffsetCommitRequestData request) {
@@ -331,14 +335,15 @@ final class InstanceTraffic implements TrafficObserver {
         }
 
         app.commitsInTransactions = true;
-        if (recordCommit(request.groupId(), committed)) {
-            transactionsWithOffsets.add(request.transactionalId());
-        }
+        NewOffsets added = findNewOffsets(request.groupId(), committed);
+        offsetsByTransaction
+                .computeIfAbsent(request.transactionalId(), id -> new NewOffsets(added.group, new TreeMap<>()))
+                .offsets
+                .putAll(added.offsets);
         return null;
     }
 
-    /** Returns true if the commit would advance an offset. */
-    private boolean recordCommit(String group, Map<TopicPartition, Long> committed) {
+    private NewOffsets findNewOffsets(String group, Map<TopicPartition, Long> committed) {
         app.addPartitions(group, committed.keySet());
         committed.keySet().stream()
                 .map(TopicPartition::topic)
@@ -351,20 +356,25 @@ final class InstanceTraffic implements TrafficObserver {
                 advanced.put(partition.toString(), offset);
             }
         });
-        if (!advanced.isEmpty()) {
-            context.history().accept(new Entry.Commit(instance, group, advanced, Instant.now()));
-        }
-        return !advanced.isEmpty();
+        return new NewOffsets(group, advanced);
     }
 
-    /** Offsets in a transaction take effect only when the transaction is committed. */
+    /** Offsets in a transaction take effect only when it is committed. After an error, a client repeats only EndTxn. */
     private ResponseHandler onEndTransaction(EndTxnRequestData request) {
-        return transactionsWithOffsets.remove(request.transactionalId()) && request.committed()
-                ? fireCommit(ApiKeys.END_TXN)
+        String id = request.transactionalId();
+        NewOffsets pending = request.committed() ? offsetsByTransaction.get(id) : offsetsByTransaction.remove(id);
+        return pending != null && request.committed()
+                ? fireCommit(ApiKeys.END_TXN, pending, () -> offsetsByTransaction.remove(id))
                 : null;
     }
 
-    private ResponseHandler fireCommit(ApiKeys api) {
+    private ResponseHandler fireCommit(ApiKeys api, NewOffsets commit, Runnable onEndOfTransaction) {
+        if (commit.offsets.isEmpty()) {
+            return null;
+        }
+
+        context.history()
+                .accept(new Entry.Commit(instance, commit.group, new TreeMap<>(commit.offsets), Instant.now()));
         productiveAtNanos = System.nanoTime();
         if (!context.gate().admits(KafkaCall.commit(instance), api, true)) {
             return HOLD;
@@ -373,11 +383,17 @@ final class InstanceTraffic implements TrafficObserver {
         app.onCommit();
         evictions.onCommit();
         commitGaps.onRequest();
-        return response -> commitGaps.onResponse();
+        return response -> {
+            commitGaps.onResponse();
+            if (response instanceof EndTxnResponseData end && end.errorCode() == Errors.NONE.code()) {
+                onEndOfTransaction.run();
+            }
+        };
     }
 
     private ResponseHandler onInitProducer(InitProducerIdRequestData request) {
         if (request.transactionalId() != null) {
+            offsetsByTransaction.remove(request.transactionalId());
             app.transactionOwners.put(request.transactionalId(), instance);
             app.transactionTimeout = Duration.ofMillis(request.transactionTimeoutMs());
         }

@@ -13,8 +13,11 @@ final class Background {
     /** For each kind of poll that has fetched a record, the record's call that had made it available. */
     private final Map<String, Point> causesByKind = new ConcurrentHashMap<>();
 
+    /** A commit of new offsets is late work on earlier input, and not a poll. */
     void add(Call call) {
-        callsByKind.put(call.kind(), call);
+        if (!call.genericName().commitsOffsets()) {
+            callsByKind.put(call.kind(), call);
+        }
     }
 
     boolean includes(Call call) {

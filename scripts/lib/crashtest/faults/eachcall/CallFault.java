@@ -3,14 +3,15 @@ package scripts.lib.crashtest.faults.eachcall;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import scripts.lib.crashtest.story.TraceEvent;
 
 /** What can go wrong at a call. These are the columns of the table, in the order in which they are tested. */
 public enum CallFault {
     CRASH("a crash before", "crashed here"),
     ERROR("a temporary error at", "got an injected temporary error here"),
     LOST_RESPONSE("a lost response to", "done, but the response was lost here"),
-    STOP("a stop during a lasting failure of", "kept failing here until SIGTERM"),
-    REBALANCE("a rebalance during a lasting failure of", "kept failing here during a rebalance"),
+    STOP("a stop during a lasting failure of", "began to fail here"),
+    REBALANCE("a rebalance during a lasting failure of", "failed from here until a rebalance"),
     PAUSE("a pause until a takeover, just before", "paused here until the takeover"),
     OVERTAKEN("a later record that overtook", "held here while later records went ahead");
 
@@ -34,9 +35,18 @@ public enum CallFault {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns true if the application sees its call fail. */
-    boolean failsCall() {
-        return this == ERROR || this == LOST_RESPONSE || this == STOP || this == REBALANCE;
+    /** Returns true if the fault has happened as named only if no retry reached the server before its end. */
+    boolean blocksCall() {
+        return this == CRASH || this == STOP || this == REBALANCE || this == OVERTAKEN;
+    }
+
+    TraceEvent.Outcome outcome() {
+        return switch (this) {
+            case CRASH -> TraceEvent.Outcome.DISCARDED;
+            case ERROR, STOP, REBALANCE -> TraceEvent.Outcome.FAILED;
+            case LOST_RESPONSE -> TraceEvent.Outcome.RESPONSE_LOST;
+            case PAUSE, OVERTAKEN -> TraceEvent.Outcome.DELAYED;
+        };
     }
 
     boolean movesPartitions() {

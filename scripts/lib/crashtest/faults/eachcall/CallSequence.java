@@ -3,6 +3,7 @@ package scripts.lib.crashtest.faults.eachcall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,8 +13,8 @@ import scripts.lib.crashtest.calls.Call;
 
 /** Picks the calls for one record out of an application's traffic. This class is thread-safe. */
 final class CallSequence {
-    /** One of the record's calls. */
-    record Match(Point point, Call call) {}
+    /** One of the record's calls, with the labels of the requests that were sent together with it. */
+    record Match(Point point, Call call, Set<String> batch) {}
 
     private final Background background;
     private final String id;
@@ -77,7 +78,7 @@ final class CallSequence {
         long earlier =
                 matches.stream().filter(match -> match.point.matches(call)).count();
         Point point = new Point(call.target(), call.label(), (int) earlier + 1);
-        matches.add(new Match(point, call));
+        matches.add(new Match(point, call, new LinkedHashSet<>()));
         return point;
     }
 
@@ -102,6 +103,12 @@ final class CallSequence {
         }
     }
 
+    synchronized void onJoined(Object connection, String label) {
+        matches.stream()
+                .filter(match -> match.call == latestCalls.get(connection))
+                .forEach(match -> match.batch.add(label));
+    }
+
     synchronized List<Match> matches() {
         return List.copyOf(matches);
     }
@@ -110,25 +117,23 @@ final class CallSequence {
         return matches().stream().map(Match::point).toList();
     }
 
-    /** Returns the calls that directly follow another statement of their transaction. */
-    synchronized Set<Point> continuations() {
-        List<Match> calls =
-                matches.stream().filter(match -> !match.point.commitsOffsets()).toList();
-        Set<Point> found = new HashSet<>();
-        for (int index = calls.size() - 1; index > 0; index--) {
-            Match call = calls.get(index);
-            Match previous = calls.get(index - 1);
-            boolean isInTransaction = call.point.endsTransaction()
-                    || (index + 1 < calls.size() && found.contains(calls.get(index + 1).point));
-            if (isInTransaction
-                    && previous.call.connection().equals(call.call.connection())
-                    && !previous.point.endsTransaction()
-                    && !previous.point.beginsTransaction()
-                    && !call.point.beginsTransaction()) {
-                found.add(call.point);
+    /** Maps each statement in a transaction to the call that ends that transaction. */
+    synchronized Map<Point, Point> transactions() {
+        Map<Point, Point> ends = new HashMap<>();
+        Map<Object, Point> nextEnds = new HashMap<>();
+        for (int index = matches.size() - 1; index >= 0; index--) {
+            Match match = matches.get(index);
+            Object connection = match.call.connection();
+            if (match.call.endsTransaction()) {
+                nextEnds.put(connection, match.point);
+            } else if (nextEnds.containsKey(connection) && !match.call.beginsTransaction()) {
+                ends.put(match.point, nextEnds.get(connection));
+            }
+            if (match.call.beginsTransaction() || match.batch.contains(Call.BEGIN)) {
+                nextEnds.remove(connection);
             }
         }
-        return found;
+        return ends;
     }
 
     /**

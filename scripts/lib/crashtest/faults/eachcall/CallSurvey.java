@@ -1,9 +1,14 @@
 package scripts.lib.crashtest.faults.eachcall;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
@@ -18,7 +23,8 @@ final class CallSurvey {
     private final Stage stage;
     private final SingleRecords records;
     private final Set<String> kindsWithPoints = new HashSet<>();
-    private final Set<Point> continuations = new HashSet<>();
+    private final Map<Point, Point> transactions = new HashMap<>();
+    private final Map<Point, Set<String>> batches = new HashMap<>();
     private final Set<Point> ofPollers = new HashSet<>();
     private List<Point> points = List.of();
 
@@ -42,9 +48,21 @@ final class CallSurvey {
         return points;
     }
 
+    /** Returns the call that ends this call's transaction, or else the call itself. */
+    Point committedBy(Point point) {
+        return transactions.getOrDefault(point, point);
+    }
+
     /** Returns true if the call directly follows another statement of its transaction. */
     boolean continuesTransaction(Point point) {
-        return continuations.contains(point);
+        int index = points.indexOf(point);
+        return index > 0 && committedBy(points.get(index - 1)).equals(committedBy(point));
+    }
+
+    /** Returns the other statements that are sent together with the call. */
+    Stream<String> batchOf(Point point) {
+        return batches.get(point).stream()
+                .filter(label -> !List.of("", Call.BEGIN, point.describe()).contains(label));
     }
 
     /** Returns true if the call comes after a poll has fetched the record. */
@@ -65,8 +83,12 @@ final class CallSurvey {
         sequence.matches().stream()
                 .dropWhile(match -> records.background.causeOf(match.call()).isEmpty())
                 .forEach(match -> ofPollers.add(match.point()));
-        continuations.addAll(sequence.continuations());
-        sequence.matches().forEach(match -> kindsWithPoints.add(match.call().kind()));
+        transactions.putAll(sequence.transactions());
+        for (CallSequence.Match match : sequence.matches()) {
+            kindsWithPoints.add(match.call().kind());
+            batches.computeIfAbsent(match.point(), unused -> new LinkedHashSet<>())
+                    .addAll(match.batch());
+        }
     }
 
     private void explainOmissions() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.analysis.report.Html;
@@ -19,9 +20,13 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
     private static final String CRASH_FIELD = "crashPoints";
     private static final int TERMINAL_WIDTH = 100;
     private static final int COLUMN_GAP = 2;
+    private static final int KEPT_START = 14;
+    private static final int MIN_KEPT_END = 12;
+    private static final int MIN_NAME_WIDTH = 19;
+    private static final String ELLIPSIS = "...";
 
     /** @param id is present if a record was fed */
-    record Cell(CallFault fault, Optional<String> id, Fate fate, long copies, Optional<Gap> gap) {}
+    record Cell(CallFault fault, Optional<String> id, Fate fate, long copies, Optional<Gap> gap, List<Mark> marks) {}
 
     record Row(int number, String target, String call, List<Cell> cells) {
         String name() {
@@ -66,7 +71,10 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                 Optional.ofNullable(cell.text("id", null)),
                 Fate.named(cell.text("result")),
                 cell.whole("copies", 0),
-                Gap.named(cell.text("gap", "")));
+                Gap.named(cell.text("gap", "")),
+                Stream.of(Mark.values())
+                        .filter(mark -> cell.list("marks").contains(mark.word()))
+                        .toList());
     }
 
     @Override
@@ -82,12 +90,20 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
 
     private static EventFields crashToJson(Row row) {
         Cell crash = row.cell(CallFault.CRASH).orElseThrow();
-        return new EventFields()
-                .with("target", row.target)
-                .with("call", row.call)
-                .with("id", crash.id.orElseThrow())
-                .with("result", crash.fate.word())
-                .with("copies", crash.copies);
+        return withMarks(
+                crash,
+                new EventFields()
+                        .with("target", row.target)
+                        .with("call", row.call)
+                        .with("id", crash.id.orElseThrow())
+                        .with("result", crash.fate.word())
+                        .with("copies", crash.copies));
+    }
+
+    private static EventFields withMarks(Cell cell, EventFields json) {
+        return cell.marks.isEmpty()
+                ? json
+                : json.with("marks", cell.marks.stream().map(Mark::word).toList());
     }
 
     private static EventFields toJson(Row row) {
@@ -102,7 +118,7 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         EventFields json = new EventFields().with("fault", cell.fault.word()).with("result", cell.fate.word());
         cell.id.ifPresent(id -> json.with("id", id).with("copies", cell.copies));
         cell.gap.ifPresent(gap -> json.with("gap", gap.word()));
-        return json;
+        return withMarks(cell, json);
     }
 
     /** Returns the rows at which a crash was tried. */
@@ -151,14 +167,19 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                                         .max()
                                         .orElse(0))
                         .sum();
-        table.forEach(row -> row.set(0, shorten(row.get(0), room)));
+        table.forEach(row -> row.set(0, shorten(row.get(0), Math.max(MIN_NAME_WIDTH, room))));
         return table;
     }
 
+    /** Leaves out the middle, because the table or the path at the end tells the calls apart. */
     private static String shorten(String name, int room) {
-        return name.length() <= room
-                ? name
-                : name.substring(0, room - "...".length()).stripTrailing() + "...";
+        String text = name.length() <= room ? name : name.replace(" " + ELLIPSIS, "");
+        if (text.length() <= room) {
+            return text;
+        }
+
+        int end = Math.max(MIN_KEPT_END, room - KEPT_START - ELLIPSIS.length());
+        return text.substring(0, room - end - ELLIPSIS.length()) + ELLIPSIS + text.substring(text.length() - end);
     }
 
     private List<List<String>> fullTable() {
@@ -189,7 +210,8 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
 
     /** Capitals mark the results that fail the run. */
     private String emphasize(Cell cell, String text) {
-        return cell.fate.fails(guarantee) ? text.toUpperCase(Locale.ROOT) : text;
+        String marks = cell.marks.stream().map(mark -> mark.symbol).collect(Collectors.joining());
+        return (cell.fate.fails(guarantee) ? text.toUpperCase(Locale.ROOT) : text) + marks;
     }
 
     @Override
@@ -200,6 +222,11 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                 .distinct()
                 .sorted()
                 .forEach(fate -> fate.explanation().ifPresent(lines::add));
+        cells().flatMap(cell -> cell.marks.stream())
+                .distinct()
+                .sorted()
+                .forEach(mark -> lines.add(mark.symbol + ": " + mark.meaning));
+
         List<Gap> gaps = shownGaps();
         gaps.forEach(gap -> lines.add("(" + (gaps.indexOf(gap) + 1) + ") " + gap.reason));
         return lines;
@@ -218,8 +245,8 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         }
         if (!hasOnlyCrashes()) {
             parts.add(Html.of("div").with("class", "calls").add(htmlTable()));
-            legend().forEach(line -> parts.add(Html.of("div", line).with("class", "note")));
         }
+        legend().forEach(line -> parts.add(Html.of("div", line).with("class", "note")));
         return parts;
     }
 

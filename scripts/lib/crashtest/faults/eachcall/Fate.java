@@ -8,18 +8,18 @@ import scripts.lib.core.util.Guarantee;
 /** What became of the record in one cell. */
 enum Fate {
     ONCE("ok", "stored once", ""),
-    LOST("lost", "lost", "was lost by"),
-    PARTIAL("partial", "in one output only", "was left in only one of the outputs by"),
-    DUPLICATED("", "", "was repeated by"),
-    REORDERED("order", "out of order", "was put behind a later record of its key by"),
-    STALLED("stalled", "stalled", "was the last record before a stall, which followed"),
+    LOST("lost", "lost", "was lost"),
+    PARTIAL("partial", "in one output only", "was left in only one of the outputs"),
+    DUPLICATED("", "", "was repeated"),
+    REORDERED("order", "out of order", "was put behind a later record of its key"),
+    STALLED("stalled", "stalled", "was the last record before a stall"),
     DEAD_LETTER("dead", "dead-lettered", ""),
     NOT_ACCEPTED("refused", "not accepted", ""),
     UNKNOWN("?", "not traceable without IDs", ""),
     NOT_REACHED("", "not reached", ""),
     SKIPPED("", "skipped", "");
 
-    /** Stands between the record and the fault in a sentence, if this fate can fail a run. */
+    /** Follows the record in a sentence, if this fate can fail a run. */
     final String effect;
 
     private final String shortText;

@@ -37,7 +37,7 @@ final class Fates {
             return Fate.REORDERED;
         }
 
-        if (fault.failsCall() && actual.isDeadLettered(input) && byCopies(input) != Fate.DUPLICATED) {
+        if (actual.isDeadLettered(input) && byCopies(input) != Fate.DUPLICATED) {
             return Fate.DEAD_LETTER;
         }
 

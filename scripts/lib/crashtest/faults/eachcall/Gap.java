@@ -19,6 +19,8 @@ enum Gap {
     NO_SIGNALS(true, "Windows has no signals."),
     NO_ERROR(true, "crash-test has no temporary error for this protocol or this command."),
     NO_TAKEOVER(true, "No other instance handled the record during the pause."),
+    GOT_THROUGH(true, "A retry reached the server before the fault was complete."),
+    SHARED_CONNECTION(true, "The later calls shared the held call's connection, so the proxy had to hold them too."),
     NOT_REACHED(true, "The application didn't make the call again."),
     FEW_RECORDS(true, "The input file had too few records."),
     ENDED_EARLY(true, "The run ended before this cell.");

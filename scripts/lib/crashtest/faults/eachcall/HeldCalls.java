@@ -1,9 +1,11 @@
 package scripts.lib.crashtest.faults.eachcall;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.calls.Call;
@@ -98,26 +100,73 @@ final class HeldCalls {
         /** These are likely to include records both in the held record's partition and in others. */
         private static final int FURTHER_RECORDS = 8;
 
+        private static final int MAX_FURTHER_RECORDS = 64;
+
+        private boolean isCrashed;
+
         Overtaken(Stage stage, SingleRecords records) {
             super(stage, records);
         }
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            int usual =
-                    stage.input().progress().hasRequests || !records.hasSpare(FURTHER_RECORDS) ? 1 : FURTHER_RECORDS;
-            int count = Math.max(usual, records.distanceToSameKey(hit.input()).orElse(0));
-            BooleanSupplier hasOutput = records.feed(count);
+            boolean wasCommitted = records.isCommitted(hit.input());
+            Optional<Gap> gap = awaitOvertaking(hit);
 
+            // A later record's commit may pass the held call. An outbox is committed early on purpose, which CRASH
+            // tests.
+            boolean isSuspect = gap.isEmpty()
+                    && !wasCommitted
+                    && !hit.isPollers()
+                    && !stage.input().progress().hasRequests;
+            if (isSuspect && records.awaitEarlyCommit(hit.input())) {
+                isCrashed = true;
+                hit.caller().crash();
+                stage.restartAfterCrash(List.of(hit.caller()));
+            }
+            return gap;
+        }
+
+        private Optional<Gap> awaitOvertaking(Hit hit) throws Exception {
+            int ownRequests = hit.trap().waitingRequests();
+            BooleanSupplier hasOutput = feedLaterRecords(hit.input());
             if (!clock.within(records.handlingTime(), hit.trap()::hasSeenOtherWork)) {
-                return Optional.of(Gap.ONE_AT_A_TIME);
+                return Optional.of(
+                        hit.trap().waitingRequests() > ownRequests ? Gap.SHARED_CONNECTION : Gap.ONE_AT_A_TIME);
             }
 
-            boolean hasEffect = records.awaitOutput(
+            records.awaitOutput(
                     records.handlingTime().multipliedBy(2),
                     () -> hasOutput.getAsBoolean() || hit.trap().isOtherCallBlocked(LOCK_WAIT));
+            if (!hasOutput.getAsBoolean()) {
+                return Optional.of(hit.trap().waitingRequests() > ownRequests ? Gap.SHARED_CONNECTION : Gap.HELD_BACK);
+            }
             clock.watchFor(SingleRecords.QUIET_TIME);
-            return hasEffect ? Optional.empty() : Optional.of(Gap.HELD_BACK);
+            return Optional.empty();
+        }
+
+        /** Only a record in the same partition can lead to a commit that covers the held one. */
+        private BooleanSupplier feedLaterRecords(int held) {
+            InputProgress progress = stage.input().progress();
+            int usual = progress.hasRequests || !records.hasSpare(FURTHER_RECORDS) ? 1 : FURTHER_RECORDS;
+            BooleanSupplier hasOutput =
+                    records.feed(Math.max(usual, records.distanceToSameKey(held).orElse(0)));
+
+            while (progress.fed() - held < MAX_FURTHER_RECORDS
+                    && records.hasSpare(FURTHER_RECORDS)
+                    && IntStream.range(held + 1, progress.fed())
+                            .mapToObj(progress.inputs::partition)
+                            .noneMatch(progress.inputs.partition(held)::equals)) {
+                records.feed(1);
+            }
+            return hasOutput;
+        }
+
+        @Override
+        void release() {
+            if (!isCrashed) {
+                super.release();
+            }
         }
     }
 }

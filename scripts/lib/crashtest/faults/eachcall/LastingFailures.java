@@ -7,6 +7,7 @@ import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.Evidence;
 
 /** The trials in which a call keeps failing while something else happens. */
 final class LastingFailures {
@@ -15,7 +16,9 @@ final class LastingFailures {
     private abstract static class Outage extends Trial {
         private static final Treatment ERROR_OR_RESET = new Treatment.Fail(() -> Treatment.Plain.DISCARD);
 
-        volatile boolean hasRetried;
+        private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
+
+        private volatile boolean hasRetried;
         private volatile boolean isOver;
 
         Outage(Stage stage, SingleRecords records) {
@@ -29,12 +32,16 @@ final class LastingFailures {
 
         @Override
         public Treatment afterHit(Call hit, Call later) {
-            if (isOver || !later.kind().equals(hit.kind())) {
+            if (isOver || !later.genericName().equals(hit.genericName())) {
                 return Treatment.Plain.FORWARD;
             }
 
             hasRetried = true;
             return ERROR_OR_RESET;
+        }
+
+        void awaitRetry() throws Exception {
+            clock.within(RETRY_WAIT, () -> hasRetried);
         }
 
         @Override
@@ -44,7 +51,6 @@ final class LastingFailures {
     }
 
     static final class Stop extends Outage {
-        private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
         Stop(Stage stage, SingleRecords records) {
             super(stage, records);
@@ -53,7 +59,8 @@ final class LastingFailures {
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
             try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
-                clock.within(RETRY_WAIT, () -> hasRetried);
+                awaitRetry();
+                stage.record(new Evidence.Sigterm(hit.caller().number()));
                 hit.caller().stop();
             }
 
@@ -79,6 +86,7 @@ final class LastingFailures {
             int joins = hit.caller().joins();
 
             try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
+                awaitRetry();
                 other.retire();
                 awaitRejoin(hit.caller(), joins);
             }

@@ -2,7 +2,7 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.Optional;
 import scripts.lib.crashtest.calls.Call;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.CallName;
 
 /**
  * Identifies a call in the sequence of any record, even if the calls around it vary.
@@ -25,23 +25,15 @@ record Point(String target, Optional<String> label, int occurrence) {
     }
 
     /** Returns a name that doesn't depend on the calls before this one. */
-    String genericName() {
-        return target + ": " + label.orElse("unnamed call");
-    }
-
-    boolean goesToKafka() {
-        return target.equals(Call.KAFKA);
+    CallName genericName() {
+        return CallName.of(target, label);
     }
 
     boolean commitsOffsets() {
-        return goesToKafka() && describe().equals(KafkaCall.COMMIT);
+        return genericName().commitsOffsets();
     }
 
-    boolean beginsTransaction() {
-        return describe().equals(Call.BEGIN);
-    }
-
-    boolean endsTransaction() {
-        return Call.endsTransaction(describe());
+    boolean onlyReads() {
+        return genericName().doesWork() && !genericName().mayWrite();
     }
 }

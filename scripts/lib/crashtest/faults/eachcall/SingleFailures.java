@@ -1,12 +1,10 @@
 package scripts.lib.crashtest.faults.eachcall;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.calls.Treatment;
@@ -20,12 +18,15 @@ import scripts.lib.crashtest.stacks.Waiters;
 final class SingleFailures {
     private SingleFailures() {}
 
-    /** The instance's calls are held for a moment before it is killed, so that a thread dump can show who made them. */
+    /**
+     * Holds the call, and lets the instance go on for as long as a commit usually takes. A commit that doesn't wait for
+     * the call thus takes effect. All calls are then held for a thread dump, and the instance is killed.
+     */
     static final class Crash extends Trial {
-        private static final Duration RESPONSE_TIME = Duration.ofMillis(500);
 
         private final Set<Wait> otherHeldCalls = ConcurrentHashMap.newKeySet();
         private volatile Wait heldCall = Wait.UNKNOWN;
+        private volatile boolean isDying;
         private volatile boolean isDead;
 
         Crash(Stage stage, SingleRecords records) {
@@ -55,7 +56,8 @@ final class SingleFailures {
 
         @Override
         public Treatment afterHit(Call hit, Call later) {
-            if (later.instance() != hit.instance() || isDead) {
+            boolean isRetry = later.genericName().equals(hit.genericName());
+            if (later.instance() != hit.instance() || isDead || !(isDying || isRetry)) {
                 return Treatment.Plain.FORWARD;
             }
             otherHeldCalls.add(kindOf(later));
@@ -70,10 +72,12 @@ final class SingleFailures {
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            // An application that responds without waiting for the held call must get the time to send its response.
-            InputProgress progress = stage.input().progress();
-            clock.within(RESPONSE_TIME, () -> !progress.hasRequests || progress.isCommitted(hit.input()));
+            clock.watchFor(SingleRecords.QUIET_TIME);
+            if (heldCall != Wait.KAFKA_COMMIT) {
+                records.awaitEarlyCommit(hit.input());
+            }
 
+            isDying = true;
             List<ThreadState> threads = hit.caller().dumpThreads();
             Waiters waiters = new Waiters(threads, heldCall, Set.copyOf(otherHeldCalls));
             hit.caller().crash();

@@ -26,6 +26,7 @@ final class SingleRecords {
 
     private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
     private static final Duration MIN_COMMIT_WAIT = Duration.ofSeconds(3);
+    private static final Duration COMMIT_MARGIN = Duration.ofMillis(350);
     private static final int MAX_KEY_DISTANCE = 256;
 
     final Background background = new Background();
@@ -37,6 +38,9 @@ final class SingleRecords {
 
     /** The longest time from feeding a record until its output appeared, without a fault. */
     private Duration outputDelay = Duration.ZERO;
+
+    /** The same until it was also committed. */
+    private Duration commitDelay = Duration.ZERO;
 
     SingleRecords(Stage stage) {
         this.stage = stage;
@@ -67,7 +71,9 @@ final class SingleRecords {
         BooleanSupplier hasOutput = feed(1);
         awaitOutput(stage.plan().limits().outputDelay(), hasOutput);
         outputDelay = AppTimeouts.max(outputDelay, clock.time().since(startNanos));
-        awaitCommits();
+        if (awaitCommits()) {
+            commitDelay = AppTimeouts.max(commitDelay, clock.time().since(startNanos));
+        }
         clock.watchFor(QUIET_TIME);
     }
 
@@ -106,6 +112,14 @@ final class SingleRecords {
     /** For an application that never commits, there is nothing to wait for. */
     boolean isCommitted(int index) {
         return !(progress.hasRequests || stage.traffic().commitsOffsets()) || progress.isCommitted(index);
+    }
+
+    /** Waits a little longer than a commit usually takes. Returns true if one has passed the record's held call. */
+    boolean awaitEarlyCommit(int index) throws Exception {
+        try (Hook wait = clock.awaited().begin("a commit that passes the held call")) {
+            clock.within(commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN), () -> isCommitted(index));
+        }
+        return progress.isCommitted(index);
     }
 
     /** Waits until every record is committed, because a later crash would otherwise repeat it. Throws at a stall. */

@@ -2,16 +2,19 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.util.Guarantee;
-import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.eachcall.CallTable.Row;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
 
@@ -31,8 +34,9 @@ final class TableCheck implements HistoryCheck {
         Fates fates = new Fates(history);
         List<Finding> findings = new ArrayList<>();
         List<Row> allRows = new ArrayList<>();
+        Set<String> repeated = new LinkedHashSet<>();
         for (Period period : periods) {
-            TableReader reader = new TableReader(history, fates, period);
+            TableReader reader = new TableReader(history, fates, period, OptionalInt.empty());
             List<Row> rows = reader.rows();
             addRows(allRows, rows);
             if (period.end().isPresent()
@@ -47,31 +51,61 @@ final class TableCheck implements HistoryCheck {
                     .count();
             findings.add(new Finding.FurtherFaults(Math.max(0, tested - 1)));
 
-            // A fault at BEGIN has the same effect as one at the statement after it, whose name says more.
-            List<Row> beginLast = rows.stream()
-                    .sorted(Comparator.comparing(row -> row.call().equals(Call.BEGIN)))
-                    .toList();
-            for (CallFault fault : CallFault.values()) {
-                for (Row row : beginLast) {
-                    Optional<CallTable.Cell> failed =
-                            row.cell(fault).filter(cell -> cell.fate().fails(guarantee));
-                    failed.ifPresent(cell -> findings.add(
-                            new CellStory(history, period, row, cell, reader.inputOf(row, fault)).toCause()));
-                    if (failed.isPresent() && !row.call().equals(Call.BEGIN)) {
-                        findings.add(new Finding.RepeatStep(period.number, CallStep.text(fault, reader.nameOf(row))));
-                    }
-                }
-            }
-            if (!having(rows, CallFault.PAUSE, Fate.REORDERED).isEmpty()) {
+            findings.addAll(explainFailures(period, reader));
+            findings.addAll(describeBatches(period, rows));
+            reader.traced()
+                    .forEach(
+                            cell -> cell.uncheckedRepetitions().forEach(call -> repeated.add("'" + call.name() + "'")));
+            if (reader.traced().stream()
+                    .anyMatch(cell -> cell.tested().fault() == CallFault.PAUSE && cell.fate() == Fate.REORDERED)) {
                 findings.add(new Finding.Failure(
                         "A paused instance stored an old record after a newer one of the same key.",
                         Set.of(period.number)));
             }
         }
 
+        if (!repeated.isEmpty()) {
+            findings.add(new Finding.Note("For one record, the application repeated " + String.join(" and ", repeated)
+                    + ". That is harmless only for an idempotent write. To check it, print its rows with"
+                    + " --output-command, and use --guarantee exactly-once, or --compare final-values for a total."));
+        }
+        if (!repeated.isEmpty() && guarantee.forbidsDuplicates()) {
+            findings.add(new Finding.Caveat("A repeated write to a dependency wasn't checked."));
+        }
         findings.add(new CallTable(allRows, guarantee));
         findings.addAll(describeCoverage(history, allRows));
         return findings;
+    }
+
+    /** A fault at BEGIN has the same effect as one at the statement after it, whose name says more. */
+    private static List<Finding> explainFailures(Period period, TableReader reader) {
+        Predicate<TracedCell> isTelling = cell -> cell.isFaultToBlame()
+                && cell.trace()
+                        .hit()
+                        .filter(hit -> hit.name().beginsTransaction())
+                        .isEmpty();
+
+        List<Finding> findings = new ArrayList<>();
+        reader.traced().stream()
+                .filter(TracedCell::fails)
+                .sorted(Comparator.comparing(isTelling.negate()::test))
+                .forEach(cell -> {
+                    String name = reader.nameOf(cell.tested().number());
+                    findings.add(cell.toCause(period, name));
+                    if (isTelling.test(cell)) {
+                        findings.add(new Finding.RepeatStep(
+                                period.number, CallStep.text(cell.tested().fault(), name)));
+                    }
+                });
+        return findings;
+    }
+
+    private static List<Finding> describeBatches(Period period, List<Row> rows) {
+        return period.all(Evidence.UsualCall.class).stream()
+                .filter(call -> !call.batch().isEmpty() && rows.stream().anyMatch(row -> row.number() == call.number()))
+                .<Finding>map(call -> new Finding.Untested("A fault at '" + String.join("' or '", call.batch())
+                        + "' alone, because it is sent in one batch with call " + call.number() + "."))
+                .toList();
     }
 
     /** Steps that aim different faults at the same call share its row. */
@@ -102,9 +136,8 @@ final class TableCheck implements HistoryCheck {
                     unreached + " of " + Quantity.of(rows.size(), "crash point") + " couldn't be reached."));
         }
         history.last(PointLimit.class)
-                .ifPresent(limit ->
-                        findings.add(new Finding.Note("The limit of crash points was reached, so only the first "
-                                + limit.tested() + " of " + limit.calls() + " calls were tested.")));
+                .ifPresent(limit -> findings.add(new Finding.Note("The limit of crash points was reached, so only "
+                        + limit.tested() + " of " + limit.calls() + " calls were tested.")));
 
         for (Gap gap : Gap.values()) {
             List<CallFault> faults = rows.stream()

@@ -1,28 +1,38 @@
 package scripts.lib.crashtest.faults.eachcall;
 
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
+import scripts.lib.crashtest.story.RecordTrace;
+import scripts.lib.crashtest.story.TraceEvent;
+import scripts.lib.crashtest.story.TraceReader;
 
 /** Puts the entries of one period together into the rows of the table. */
 final class TableReader {
     private static final Pattern OCCURRENCE = Pattern.compile(" \\(\\d+\\)$");
 
     private final History history;
-    private final Fates fates;
+
     private final Period period;
     private final PlannedTable plan;
-    private final List<TestedCell> cells = new ArrayList<>();
 
-    TableReader(History history, Fates fates, Period period) {
+    /** Maps each cell to the entry from which it was read. */
+    private final Map<TestedCell, Entry> cells = new LinkedHashMap<>();
+
+    private final Map<TestedCell, TracedCell> traced = new LinkedHashMap<>();
+
+    /** @param finished selects only the cell with this record, which has just ended while the table goes on */
+    TableReader(History history, Fates fates, Period period, OptionalInt finished) {
         this.history = history;
-        this.fates = fates;
+
         this.period = period;
 
         List<TestedPoint> crashes = period.all(TestedPoint.class);
@@ -30,9 +40,34 @@ final class TableReader {
         for (int row = 0; row < crashes.size(); row++) {
             TestedPoint crash = crashes.get(row);
             Optional<String> gap = crash.reached() ? Optional.empty() : Optional.of(Gap.NOT_REACHED.word());
-            cells.add(new TestedCell(plan.numbers().get(row), CallFault.CRASH, Optional.of(crash.input()), gap));
+            cells.put(new TestedCell(plan.numbers().get(row), CallFault.CRASH, Optional.of(crash.input()), gap), crash);
         }
-        cells.addAll(period.all(TestedCell.class));
+        period.all(TestedCell.class).forEach(cell -> cells.put(cell, cell));
+
+        List<TestedCell> fed = cells.keySet().stream()
+                .filter(cell -> cell.input()
+                        .filter(history.inputs::has)
+                        .filter(input -> input == finished.orElse(input))
+                        .isPresent())
+                .toList();
+        Map<Integer, RecordTrace> traces =
+                TraceReader.readAll(history, fed.stream().map(this::readerFor).toList());
+        for (TestedCell cell : fed) {
+            int input = cell.input().orElseThrow();
+            Fate fate = finished.isEmpty() && isCutShort(input) ? fateAtEarlyEnd() : fates.of(input, cell.fault());
+            traced.put(cell, new TracedCell(history, cell, traces.get(input), fate, fates.copies(input)));
+        }
+    }
+
+    private TraceReader readerFor(TestedCell cell) {
+        boolean wasForwarded = cell.gap()
+                .flatMap(Gap::named)
+                .filter(gap -> gap == Gap.NO_ERROR || gap == Gap.NO_RESPONSE)
+                .isPresent();
+        TraceEvent.Outcome outcome =
+                wasForwarded ? TraceEvent.Outcome.DONE : cell.fault().outcome();
+        var aim = new TraceReader.Aim(cell.number(), outcome, cells.get(cell));
+        return new TraceReader(history, cell.input().orElseThrow(), Optional.of(aim));
     }
 
     private static PlannedTable planOfEarlierRelease(List<TestedPoint> crashes) {
@@ -46,19 +81,12 @@ final class TableReader {
     }
 
     /** Returns the name that selects a row's call in a scenario. */
-    String nameOf(CallTable.Row row) {
-        return plan.calls().get(plan.numbers().indexOf(row.number()));
+    String nameOf(int number) {
+        return plan.calls().get(plan.numbers().indexOf(number));
     }
 
-    /** The cell must have had a record. */
-    int inputOf(CallTable.Row row, CallFault fault) {
-        return find(row.number(), fault).flatMap(TestedCell::input).orElseThrow();
-    }
-
-    private Optional<TestedCell> find(int number, CallFault fault) {
-        return cells.stream()
-                .filter(cell -> cell.number() == number && cell.fault() == fault)
-                .findFirst();
+    List<TracedCell> traced() {
+        return List.copyOf(traced.values());
     }
 
     List<CallTable.Row> rows() {
@@ -83,37 +111,23 @@ final class TableReader {
     }
 
     private CallTable.Cell cell(int number, CallFault fault) {
-        Optional<TestedCell> tested = find(number, fault);
-        Optional<Gap> gap = tested.isEmpty()
-                ? Optional.of(Gap.ENDED_EARLY)
-                : tested.get().gap().flatMap(Gap::named);
-        Optional<Integer> input = tested.flatMap(TestedCell::input);
-        if (input.isEmpty()) {
-            return new CallTable.Cell(fault, Optional.empty(), Fate.SKIPPED, 0, gap);
-        }
-
-        Fate fate = fateOf(input.get(), fault, gap);
-        return new CallTable.Cell(
-                fault,
-                input.map(history.inputs::id),
-                fate,
-                fates.copies(input.get()),
-                fate == Fate.SKIPPED ? gap.or(() -> Optional.of(Gap.ENDED_EARLY)) : gap);
+        Optional<TestedCell> tested = cells.keySet().stream()
+                .filter(cell -> cell.number() == number && cell.fault() == fault)
+                .findFirst();
+        Gap gap = tested.flatMap(TestedCell::gap).flatMap(Gap::named).orElse(Gap.ENDED_EARLY);
+        return tested.map(traced::get)
+                .map(TracedCell::toCell)
+                .orElse(new CallTable.Cell(fault, Optional.empty(), Fate.SKIPPED, 0, Optional.of(gap), List.of()));
     }
 
-    private Fate fateOf(int input, CallFault fault, Optional<Gap> gap) {
-        if (gap.equals(Optional.of(Gap.NOT_REACHED))) {
-            return Fate.NOT_REACHED;
-        }
+    private boolean isCutShort(int input) {
+        return period.end().isEmpty()
+                && cells.keySet().stream()
+                        .flatMap(cell -> cell.input().stream())
+                        .allMatch(other -> other <= input);
+    }
 
-        boolean isLast = cells.stream().flatMap(cell -> cell.input().stream()).allMatch(other -> other <= input);
-        if (isLast && period.end().isEmpty()) {
-            return period.all(Entry.Stall.class).stream().anyMatch(Entry.Stall::kafkaHealthy)
-                    ? Fate.STALLED
-                    : Fate.SKIPPED;
-        }
-
-        Fate fate = fates.of(input, fault);
-        return gap.isEmpty() || fate.fails(history.header.guarantee()) ? fate : Fate.SKIPPED;
+    private Fate fateAtEarlyEnd() {
+        return period.all(Entry.Stall.class).stream().anyMatch(Entry.Stall::kafkaHealthy) ? Fate.STALLED : Fate.SKIPPED;
     }
 }

@@ -1,9 +1,14 @@
 package scripts.lib.crashtest.faults.eachcall;
 
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.OperatingSystem;
@@ -12,6 +17,8 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.Period;
 
 /** Learns the calls for one record, and then tests the selected cells, with a new record for each. */
 final class TableRun {
@@ -27,32 +34,40 @@ final class TableRun {
     private final Selection selection;
     private final SingleRecords records;
     private final CallSurvey survey;
-    private final TableProgress progress;
+
     private final Set<Point> unreached = new HashSet<>();
     private List<Point> points;
+    private CallRecorder recorder;
     private boolean hasHit;
+    private boolean hasFailed;
+
+    /** The calls that no other record could overtake. The later statements of their transactions share that result. */
+    private final Map<Point, Gap> neverOvertaken = new HashMap<>();
+
+    private record Cell(CallFault fault, Point point) {}
 
     TableRun(Stage stage, Selection selection) {
         this.stage = stage;
         this.selection = selection;
         records = new SingleRecords(stage);
         survey = new CallSurvey(stage, records);
-        progress = new TableProgress(stage);
     }
 
     void run() throws Exception {
         records.settle();
         stage.input().pacing().releaseReserve(RESERVED_RECORDS);
         points = survey.run().stream()
-                .filter(point -> selection.includesBegin() || !point.beginsTransaction())
+                .filter(point ->
+                        selection.includesBegin() || !point.genericName().beginsTransaction())
                 .toList();
 
         List<Point> selected = points.stream()
                 .filter(point -> selection.includes(numberOf(point), hide(point.name())))
                 .toList();
         List<Point> tested = selected.stream()
+                .sorted(Comparator.comparing(Point::onlyReads)
+                        .thenComparing(point -> stage.plan().limits().failsFast() && !followsStoredWork(point)))
                 .limit(MAX_POINTS)
-                .sorted(Comparator.comparing(point -> stage.plan().limits().failsFast() && !followsStoredWork(point)))
                 .toList();
         stage.record(new PlannedTable(
                 tested.stream().map(point -> hide(point.name())).toList(),
@@ -66,27 +81,41 @@ final class TableRun {
         for (Point point : points) {
             stage.record(new Evidence.UsualCall(
                     numberOf(point),
-                    hide(point.genericName()),
+                    hide(point.genericName().toString()),
                     survey.continuesTransaction(point),
-                    survey.belongsToPoller(point)));
+                    survey.belongsToPoller(point),
+                    Optional.of(numberOf(survey.committedBy(point))),
+                    survey.batchOf(point).map(this::hide).toList()));
         }
 
+        recorder = new CallRecorder(stage, records.background, points);
+        testAll(tested);
+    }
+
+    /** The crashes come first, because a file reserves its records for them. The other faults at reads come last. */
+    private void testAll(List<Point> tested) throws Exception {
+        Deque<Cell> cells = selection.faults().stream()
+                .flatMap(fault -> tested.stream().map(point -> new Cell(fault, point)))
+                .sorted(Comparator.comparing(cell -> cell.fault != CallFault.CRASH && cell.point.onlyReads()))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+
         boolean lacksRecords = points.isEmpty() && !records.hasSpare(1);
-        for (CallFault fault : selection.faults()) {
-            for (Point point : tested) {
-                if (progress.isOver()) {
-                    return;
-                }
-                Optional<Gap> obstacle = findObstacle(fault, point);
-                lacksRecords |= fault == selection.faults().get(0) && obstacle.equals(Optional.of(Gap.FEW_RECORDS));
-                if (obstacle.isPresent()) {
-                    record(fault, point, Optional.empty(), obstacle);
-                } else {
-                    test(fault, point);
-                }
+        while (!cells.isEmpty() && !(hasFailed && stage.plan().limits().failsFast())) {
+            Cell cell = cells.remove();
+            Optional<Gap> obstacle = findObstacle(cell.fault, cell.point);
+            lacksRecords |= cell.fault == selection.faults().get(0) && obstacle.equals(Optional.of(Gap.FEW_RECORDS));
+            if (obstacle.isPresent()) {
+                record(cell.fault, cell.point, Optional.empty(), obstacle);
+            } else {
+                long left = cells.stream()
+                        .filter(later -> findObstacle(later.fault, later.point).isEmpty())
+                        .count();
+                say(cell.fault.heading() + " at call " + numberOf(cell.point) + " (" + cell.point.name() + "), " + left
+                        + " more to go");
+                test(cell.fault, cell.point);
             }
-            progress.endColumn(fault);
         }
+
         if (lacksRecords) {
             stage.record(new Entry.Missed("the input file had too few records"));
         } else if (!hasHit) {
@@ -143,7 +172,7 @@ final class TableRun {
         if (general.isPresent()) {
             return general;
         }
-        if (fault == CallFault.OVERTAKEN && point.goesToKafka()) {
+        if (fault == CallFault.OVERTAKEN && point.genericName().goesToKafka()) {
             return Optional.of(Gap.KEEPS_ORDER);
         }
 
@@ -160,6 +189,14 @@ final class TableRun {
 
     /** Finds the cells that can't differ from another one. */
     private Optional<Gap> findRepetition(CallFault fault, Point point) {
+        if (fault == CallFault.OVERTAKEN) {
+            return neverOvertaken.keySet().stream()
+                    .filter(earlier -> numberOf(earlier) < numberOf(point)
+                            && survey.committedBy(earlier).equals(survey.committedBy(point)))
+                    .map(neverOvertaken::get)
+                    .findFirst();
+        }
+
         boolean keepsFailing = fault == CallFault.STOP || fault == CallFault.REBALANCE;
         if (keepsFailing && point.commitsOffsets() && selection.isWholeTable()) {
             return Optional.of(fault == CallFault.STOP ? Gap.SAME_AS_CRASH : Gap.SAME_AS_PAUSE);
@@ -175,13 +212,28 @@ final class TableRun {
             input = stage.input().progress().fed();
             if (tryHit(fault, point)) {
                 hasHit = true;
-                progress.endCell(fault, numberOf(point), hide(point.name()), input);
+                showFailure(point, input);
                 return;
             }
         }
 
         unreached.add(point);
         record(fault, point, Optional.of(input), Optional.of(Gap.NOT_REACHED));
+    }
+
+    private void showFailure(Point point, int input) {
+        History history = stage.journal().history().get();
+        Period period = history.periodOfInput(input);
+        for (TracedCell cell : new TableReader(history, new Fates(history), period, OptionalInt.of(input)).traced()) {
+            if (cell.fails()) {
+                hasFailed = true;
+                say("  " + cell.headline(point.name() + cell.describeSite(period)));
+            }
+        }
+    }
+
+    private void say(String line) {
+        stage.journal().messages().accept("  " + hide(line));
     }
 
     /** Returns false if the application didn't make the call for this record. */
@@ -191,13 +243,16 @@ final class TableRun {
         Trial trial = newTrial(fault);
         Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, clock.time());
 
-        try (Hook hook = stage.calls().intercept(new CallTrace(stage, trap, records.background, points))) {
+        recorder.beginCell(trap);
+        try (Hook hook = stage.calls().intercept(recorder)) {
             Optional<Trial.Hit> hit;
             try {
                 records.feed(1);
                 clock.within(clock.timeouts().patience(), () -> trap.hasFired() || records.isCommitted(input));
                 clock.within(records.handlingTime(), trap::hasFired);
-                hit = trap.disarm().map(call -> new Trial.Hit(input, numberOf(point), trial.callerOf(call), trap));
+                hit = trap.disarm()
+                        .map(call -> new Trial.Hit(
+                                input, numberOf(point), survey.belongsToPoller(point), trial.callerOf(call), trap));
                 if (hit.isPresent()) {
                     follow(trial, hit.get(), fault, point);
                 }
@@ -230,6 +285,7 @@ final class TableRun {
         Optional<Gap> gap = Optional.of(Gap.ENDED_EARLY);
         try {
             gap = trial.follow(hit);
+            gap.filter(reason -> fault == CallFault.OVERTAKEN).ifPresent(reason -> neverOvertaken.put(point, reason));
         } finally {
             record(fault, point, Optional.of(hit.input()), gap);
         }

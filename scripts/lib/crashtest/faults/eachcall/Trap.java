@@ -38,6 +38,7 @@ final class Trap implements Interceptor {
     private final RunClock clock;
     private volatile Optional<Call> hit = Optional.empty();
     private volatile boolean hasSeenOtherWork;
+    private int waitingRequests;
     private boolean isArmed = true;
     private boolean isRemoved;
 
@@ -81,6 +82,20 @@ final class Trap implements Interceptor {
         if (hit.isEmpty()) {
             sequence.onResponse(connection, bytes);
         }
+    }
+
+    @Override
+    public synchronized void onJoined(Object connection, String label) {
+        if (hit.isEmpty()) {
+            sequence.onJoined(connection, label);
+        } else if (hit.get().connection().equals(connection)) {
+            waitingRequests++;
+        }
+    }
+
+    /** Counts the requests that have followed the hit on its own connection. */
+    synchronized int waitingRequests() {
+        return waitingRequests;
     }
 
     boolean hasFired() {

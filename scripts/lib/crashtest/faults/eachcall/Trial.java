@@ -16,7 +16,7 @@ abstract class Trial implements Trap.Action {
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(6);
 
     /** What a trial knows once its trap has fired. */
-    record Hit(int input, int callNumber, Instance caller, Trap trap) {}
+    record Hit(int input, int callNumber, boolean isPollers, Instance caller, Trap trap) {}
 
     final Stage stage;
     final StageClock clock;

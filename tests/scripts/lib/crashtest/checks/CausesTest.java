@@ -27,8 +27,15 @@ class CausesTest {
                 .write("out", "c");
     }
 
-    private static Entry crashAt(long committed) {
-        return new Entry.Crash(4, Map.of("in-0", committed));
+    private static Entry commit(long offset) {
+        return new Entry.Commit(1, "g", Map.of("in-0", offset), Instant.EPOCH);
+    }
+
+    private static PlantedHistory crashAt(long committed, PlantedHistory history) {
+        return history.add(commit(committed))
+                .add(new Entry.Instance(1, "crashed", Optional.empty(), Instant.EPOCH))
+                .add(new Entry.Crash(4, Map.of("in-0", committed)))
+                .add(new Entry.Instance(1, "started", Optional.empty(), Instant.EPOCH));
     }
 
     private static void assertCause(PlantedHistory history, String text) {
@@ -46,34 +53,33 @@ class CausesTest {
         "0 10 20 30 2030 2040 4040, Wait for the writes before you commit."
     })
     void onlyCommitsOnATimerAreCalledAutomatic(String timesMs, String advice) {
-        PlantedHistory history = losingD();
+        PlantedHistory history = crashAt(4, losingD());
         for (String time : timesMs.split(" ")) {
             history.add(new Entry.Commit(1, "g", Map.of(), Instant.ofEpochMilli(Long.parseLong(time))));
         }
 
-        assertCause(history.add(crashAt(4)), advice);
+        assertCause(history, advice);
     }
 
     /** An outbox commits before it writes on purpose. */
     @Test
     void anApplicationWithADatabaseIsNotAdvisedToWaitForItsWrites() {
-        Event verdict = losingD()
+        Event verdict = crashAt(4, losingD())
                 .add(new DependencyUse("db", "localhost:5432", true))
-                .add(crashAt(4))
                 .drain()
                 .judge();
 
-        assertTrue(verdict.list("causes").get(0).toString().endsWith("the output for offset 3."), verdict.toString());
+        assertTrue(verdict.list("causes").get(0).toString().endsWith("acknowledged its output."), verdict.toString());
     }
 
     @Test
     void aRestartMaySkipARecordWithOrWithoutFetchingIt() {
         assertCause(
-                losingD().add(crashAt(3)).add(new Entry.FirstFetch(1, "in", 0, 3)),
-                "it fetched it again, and committed past it");
+                crashAt(3, losingD()).add(new Entry.FirstFetch(1, "in", 0, 3)).add(commit(4)),
+                "committed the record without any output.");
         assertCause(
-                losingD().add(crashAt(3)).add(new Entry.FirstFetch(1, "in", 0, 4)),
-                "didn't fetch offset 3 of in-0, although its group hadn't committed it");
+                crashAt(3, losingD()).add(new Entry.FirstFetch(1, "in", 0, 4)),
+                "didn't fetch the record, although its group hadn't committed it");
     }
 
     @Test
@@ -82,7 +88,7 @@ class CausesTest {
                 .add(new Entry.Commit(1, "g", Map.of("in-0", 3L), Instant.EPOCH))
                 .add(new Entry.FirstFetch(1, "in", 0, 4));
 
-        assertCause(history, "didn't fetch offset 3 of in-0, although its group hadn't committed it");
+        assertCause(history, "didn't fetch the record, although its group hadn't committed it");
     }
 
     @Test
@@ -92,7 +98,7 @@ class CausesTest {
                 .add(new Entry.Write(1, "out", 0, -1, Entry.WriteState.REJECTED, List.of(3)))
                 .add(new Entry.FirstFetch(1, "in", 0, 4));
 
-        assertCause(history, "didn't fetch offset 3 of in-0");
+        assertCause(history, "didn't fetch the record");
     }
 
     @Test
@@ -101,7 +107,7 @@ class CausesTest {
                 .add(new Entry.Input(3, "d", "in", 4, 0, 0, Entry.Outcome.ACKNOWLEDGED))
                 .add(new Entry.FirstFetch(1, "in", 4, 1));
 
-        assertCause(history, "never fetched offset 0 of in-4");
+        assertCause(history, "(offset 0 of in-4). The application never fetched");
     }
 
     @Test
@@ -109,11 +115,11 @@ class CausesTest {
         PlantedHistory history =
                 losingD().add(new Entry.Write(1, "out-dlt", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(3)));
 
-        assertCause(history, "ID d to out-dlt, and not to its output");
+        assertCause(history, "the record to out-dlt, and not to its output");
     }
 
     @Test
     void aBadRecordExplainsTheLossOfTheRestOfItsBatch() {
-        assertCause(losingD().add(new FedBadRecord(2, Optional.empty())), "only one record was bad");
+        assertCause(losingD().add(new FedBadRecord(2, Optional.empty())).add(commit(4)), "only one record was bad");
     }
 }

@@ -56,7 +56,7 @@ class JudgementTest {
         assertEquals(List.of(0L, 1L, 0L), byPeriod(verdict, "lost"));
         assertEquals(List.of(0L, 0L, 2L), byPeriod(verdict, "duplicated"));
         assertEquals(List.of("c"), verdict.list("firstLost"));
-        assertSays(verdict, "causes", "committed past offset 2 of in-0 without sending any output for it.");
+        assertSays(verdict, "causes", "Fault 1: ID c was lost (offset 2 of in-0).");
     }
 
     @Test
@@ -270,8 +270,8 @@ class JudgementTest {
         PlantedHistory history = ids("out").periods(1, "a").feed(1);
         Stream.of(
                         new PlannedTable(List.of("api: POST"), List.of(2), List.of("stop"), false),
-                        new Evidence.UsualCall(1, "api: GET", false, false),
-                        new Evidence.UsualCall(2, "api: POST", false, false),
+                        new Evidence.UsualCall(1, "api: GET", false, false, Optional.empty(), List.of()),
+                        new Evidence.UsualCall(2, "api: POST", false, false, Optional.empty(), List.of()),
                         new Evidence.Focus(1),
                         delivery,
                         new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
@@ -291,7 +291,7 @@ class JudgementTest {
                 ids("out").add(new Entry.Reads("retry")).periods(1, "a").feed(1);
         Stream.of(
                         new PlannedTable(List.of("api: POST"), List.of(1), List.of("error"), false),
-                        new Evidence.UsualCall(1, "api: POST", false, false),
+                        new Evidence.UsualCall(1, "api: POST", false, false, Optional.empty(), List.of()),
                         new Evidence.Focus(1),
                         new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
                         new Entry.Write(1, "retry", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(1)),
@@ -482,7 +482,7 @@ class JudgementTest {
                         .map(point -> point.text("result"))
                         .toList());
         assertSays(verdict, "causes", "ID c was lost by a crash before call 2 (Kafka: write to out).");
-        assertSays(verdict, "notes", "only the first 4 of 30 calls");
+        assertSays(verdict, "notes", "only 4 of 30 calls");
     }
 
     @Test

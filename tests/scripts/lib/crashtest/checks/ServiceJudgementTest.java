@@ -50,7 +50,10 @@ class ServiceJudgementTest {
                 .judge();
 
         assertSays(verdict, "text", "FAIL: 1 of 4 accepted requests never reached out.");
-        assertSays(verdict, "causes", "ID d before Kafka had acknowledged its output");
+        assertSays(
+                verdict,
+                "causes",
+                "ID d was lost. The application accepted the request before Kafka had acknowledged its output");
     }
 
     @Test

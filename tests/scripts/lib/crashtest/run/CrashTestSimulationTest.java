@@ -170,8 +170,8 @@ class CrashTestSimulationTest {
     /** Every cause must be true, and a cause that the proxy's evidence proves must be given. */
     private static void assertCauses(Design design, Event verdict, boolean isLossProved, boolean isStallProved) {
         String ofBug = switch (design.bug) {
-            case COMMITS_FIRST, DOES_NOT_WAIT -> "The application committed offset";
-            case IGNORES_ERRORS -> "Kafka rejected the output";
+            case COMMITS_FIRST, DOES_NOT_WAIT -> "The application committed the record before";
+            case IGNORES_ERRORS -> "Kafka rejected its output";
             default -> "Kafka was healthy";
         };
         Predicate<String> namesBug = cause -> (design.bug != Bug.NONE && cause.contains(ofBug))
@@ -181,7 +181,8 @@ class CrashTestSimulationTest {
                 verdict.list("causes").stream().map(String::valueOf).toList();
         for (String cause : causes) {
             assertTrue(
-                    namesBug.test(cause) || (verdict.whole("duplicated") > 0 && cause.contains("so Kafka delivered")),
+                    namesBug.test(cause)
+                            || (verdict.whole("duplicated") > 0 && cause.contains("fetched the record again")),
                     cause);
         }
         assertTrue(!(isLossProved || isStallProved) || causes.stream().anyMatch(namesBug), causes.toString());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.app.InputThrottle;
@@ -55,6 +56,9 @@ final class Design {
         RETRIES
     }
 
+    BiFunction<Integer, SimulatedService.Surroundings, ServiceLogic> service =
+            (number, surroundings) -> new SimulatedService(number, this, surroundings);
+
     Bug bug = Bug.NONE;
     Shape shape = Shape.PLAIN;
     Compare compare = Compare.IDS;
@@ -99,6 +103,9 @@ final class Design {
     int lostByKafka;
 
     List<String> outputTopics() {
+        if (isSink && deadLettersAfterErrors) {
+            return List.of("in.DLT");
+        }
         return switch (shape) {
             case PLAIN -> isSink ? List.of() : List.of("out", "in.DLT");
             case ALERTS -> List.of("out", "alerts");

@@ -49,7 +49,7 @@ final class SimulatedApp implements RunningApp {
         var surroundings = new SimulatedService.Surroundings(state, group, kafka, database, output, entries::add);
         for (int number = 1; number <= design.instances; number++) {
             SimulatedInstance instance = new SimulatedInstance(number, design, clock, entries::add);
-            instance.service = new SimulatedService(number, design, surroundings);
+            instance.service = design.service.apply(number, surroundings);
             group.instances.add(instance);
         }
         stallWatch = design.maxStall.map(limit -> new StallWatch(this, limit));
@@ -123,7 +123,9 @@ final class SimulatedApp implements RunningApp {
     public void record(Entry entry) {
         entries.add(entry);
         output.period += entry instanceof Entry.PeriodStart ? 1 : 0;
-        group.instances.forEach(instance -> instance.service.isRetrying |= entry instanceof Entry.Injected);
+        if (entry instanceof Entry.Injected) {
+            group.instances.forEach(instance -> instance.service.onInjectedFault());
+        }
     }
 
     @Override

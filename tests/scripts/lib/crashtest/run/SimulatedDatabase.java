@@ -20,7 +20,7 @@ final class SimulatedDatabase implements Server {
 
     private final Calls calls;
     private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
-    private boolean isUsed;
+    boolean isUsed;
 
     SimulatedDatabase(Calls calls) {
         this.calls = calls;

@@ -56,13 +56,13 @@ class SimulatedFaultsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "COMMITS_FIRST, crash app after commit, committed offset",
+        "COMMITS_FIRST, crash app after commit, committed the record before",
         "DOES_NOT_WAIT, crash app with writes held, before Kafka had acknowledged",
-        "IGNORES_ERRORS, refuse produce with INVALID_RECORD once, Kafka rejected the output",
-        "IGNORES_ERRORS, down db for 3s, without sending any output",
-        "IGNORES_ERRORS, reset db, without sending any output",
-        "IGNORES_ERRORS, hang db for 3s, without sending any output",
-        "IGNORES_ERRORS, drop db responses, without sending any output",
+        "IGNORES_ERRORS, refuse produce with INVALID_RECORD once, Kafka rejected its output",
+        "IGNORES_ERRORS, down db for 3s, without any output",
+        "IGNORES_ERRORS, reset db, without any output",
+        "IGNORES_ERRORS, hang db for 3s, without any output",
+        "IGNORES_ERRORS, drop db responses, without any output",
         "DROPS_BATCH, feed tombstone, only one record was bad",
         "MARKS_FIRST, crash app at each call, lost by a crash before call 2 (Kafka: write to out)"
     })

@@ -11,7 +11,7 @@ import scripts.lib.crashtest.stacks.ThreadState;
 
 /** One instance of a simulated application. It restarts itself after an exit, as the supervisor would. */
 final class SimulatedInstance implements Instance {
-    SimulatedService service;
+    ServiceLogic service;
     int exits;
 
     private final int number;
@@ -35,9 +35,9 @@ final class SimulatedInstance implements Instance {
         if (isAlive && !isPaused && !isStarting()) {
             service.tick(clock.nowMs(), () -> isAlive);
         }
-        if (isAlive && service.hasExited()) {
+        if (isAlive && service.ending().isPresent()) {
             exits++;
-            report(Entry.Instance.EXITED);
+            report(service.ending().get());
             start();
         }
     }
@@ -57,7 +57,7 @@ final class SimulatedInstance implements Instance {
 
     @Override
     public int joins() {
-        return service.joins;
+        return service.joins();
     }
 
     @Override

@@ -48,9 +48,13 @@ final class SimulatedOutput {
                 period,
                 Inputs.record(key, "x"));
         stored.add(record);
-        if (!design.isSink) {
+        if (!isInSink(record)) {
             recorder.add(record.partition, record.offset, record.record);
         }
+    }
+
+    private boolean isInSink(Stored record) {
+        return design.isSink && !design.outputTopics().contains(record.partition.topic());
     }
 
     void readSink(boolean isAfterStop) {
@@ -58,6 +62,7 @@ final class SimulatedOutput {
             List<Stored> rows = isAfterStop && design.sinkNeedsApp ? List.of() : stored;
             recorder.replaceSink(
                     rows.stream()
+                            .filter(this::isInSink)
                             .map(row -> new String(row.record.key(), UTF_8))
                             .iterator(),
                     isAfterStop);
@@ -67,7 +72,7 @@ final class SimulatedOutput {
     /** Kafka has lost the first records by now. A consumer returns the partitions one after another. */
     void reread() {
         stored.stream()
-                .filter(record -> !design.isSink)
+                .filter(record -> !isInSink(record))
                 .skip(design.lostByKafka)
                 .sorted(Comparator.comparing(record -> -record.partition.partition()))
                 .forEach(record -> recorder.addReread(record.partition, record.offset, record.record));

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -28,7 +29,7 @@ import scripts.lib.faults.wire.WireRequest;
 /**
  * The logic of a simulated application. It makes its calls through the real hooks, which may kill it at any of them.
  */
-final class SimulatedService {
+final class SimulatedService implements ServiceLogic {
     private static final int MAX_BATCH = 10;
     private static final long IDLE_MS = 500;
 
@@ -41,10 +42,10 @@ final class SimulatedService {
             SimulatedOutput output,
             Consumer<Entry> history) {}
 
-    int joins;
+    private int joins;
 
     /** Is true once the records go through the retry topic. */
-    boolean isRetrying;
+    private boolean isRetrying;
 
     private final int number;
     private final Design design;
@@ -84,7 +85,8 @@ final class SimulatedService {
         marks = database.marks;
     }
 
-    void start() {
+    @Override
+    public void start() {
         starts++;
         finished = design.commitIntervalMs < 0 ? finished : kafka.committed.clone();
         positions = finished.clone();
@@ -95,11 +97,23 @@ final class SimulatedService {
         hasExited = false;
     }
 
-    boolean hasExited() {
-        return hasExited;
+    @Override
+    public Optional<String> ending() {
+        return Optional.of(Entry.Instance.EXITED).filter(state -> hasExited);
     }
 
-    void onSigterm() {
+    @Override
+    public int joins() {
+        return joins;
+    }
+
+    @Override
+    public void onInjectedFault() {
+        isRetrying = true;
+    }
+
+    @Override
+    public void onSigterm() {
         if (design.bug == Bug.COMMITS_AT_STOP) {
             recordCommit(positions);
             storeOffsets(positions);
@@ -119,7 +133,8 @@ final class SimulatedService {
         positions = finished.clone();
     }
 
-    void tick(long nowMs, BooleanSupplier isAlive) {
+    @Override
+    public void tick(long nowMs, BooleanSupplier isAlive) {
         if (generation != group.generation()) {
             rejoin();
         }

@@ -50,9 +50,9 @@ class SimulatedStoriesTest {
                         "Kafka delivered the record.",
                         "1 db: INSERT, done",
                         "2 Kafka: write to out, crashed here",
-                        "After the restart:",
+                        "The application was killed. After the restart:",
                         "Kafka delivered the record again.",
-                        "3 Kafka: commit, done, although call 2 was never repeated successfully"),
+                        "3 Kafka: commit, done"),
                 steps(story));
         assertTrue(story.text("conclusion").endsWith("Mark the record as done only after call 2."));
         assertTrue(story.list("sameStory").contains("a stop during a lasting failure of call 2"), story.toString());
@@ -71,19 +71,19 @@ class SimulatedStoriesTest {
         assertTrue(stories.get(1).text("conclusion").contains("call 2 never succeeded. Retry the call"));
     }
 
-    /** The last row has no story, because a crash at a write also discards the commit that doesn't wait for it. */
+    /** The last row gets no advice, because call 1 may have stored the record for another thread. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         COMMITS_FIRST | inject crash at db: INSERT | before call 2 was done. Wait for call 2 before you commit.
         COMMITS_AT_STOP | inject stop at db: INSERT | even during a shutdown.
-        DOES_NOT_WAIT | inject crash at call 2 |
+        DOES_NOT_WAIT | inject crash at call 2 | committed the record before call 2 was done.
         """)
     void theAdviceFitsTheMechanism(Bug bug, String step, String advice) throws Exception {
         design.bug = bug;
 
         List<Event> stories = Simulation.of(design, step).verdict().objects("stories");
 
-        assertEquals(advice == null ? 0 : 1, stories.size(), stories.toString());
+        assertEquals(1, stories.size(), stories.toString());
         stories.forEach(story -> assertTrue(story.text("conclusion").endsWith(advice), story.toString()));
     }
 
@@ -119,8 +119,10 @@ class SimulatedStoriesTest {
                         "No fault ...",
                         "  lost 0, duplicated 0",
                         "\\[1/2] .* \\.\\.\\.",
-                        "  ID \\d+ was lost by a crash before call 2 \\(Kafka: write to out\\)\\.",
-                        "  CRASH: ok, lost, ok",
+                        "  CRASH at call 1 (db: INSERT), 2 more to go",
+                        "  CRASH at call 2 (Kafka: write to out), 1 more to go",
+                        "    ID \\d+ was lost by a crash before call 2 \\(Kafka: write to out\\)\\.",
+                        "  CRASH at call 3 (Kafka: commit), 0 more to go",
                         "  lost 1, duplicated 0, recovery [\\d.]+ s",
                         "\\[2/2] .* \\.\\.\\.",
                         "  lost 0, duplicated 0, recovery [\\d.]+ s"),

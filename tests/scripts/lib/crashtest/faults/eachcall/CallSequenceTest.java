@@ -101,13 +101,15 @@ class CallSequenceTest {
     }
 
     @Test
-    void onlyTheLaterStatementsOfATransactionContinueIt() {
+    void aTransactionHasTheStatementsBetweenItsBeginAndItsCommit() {
         CallSequence sequence = sequenceFor42();
 
         Stream.of("SELECT", "BEGIN", "INSERT", "UPDATE", "COMMIT", "DELETE", "CALL")
                 .forEach(label -> sequence.add(call("one", label, "")));
 
-        assertEquals(Set.of("UPDATE", "COMMIT"), Set.copyOf(describe(List.copyOf(sequence.continuations()))));
+        assertEquals(
+                Set.of("INSERT", "UPDATE"),
+                Set.copyOf(describe(List.copyOf(sequence.transactions().keySet()))));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package scripts.lib.crashtest.checks;
+package scripts.lib.crashtest.story;
 
 import java.time.Duration;
 import java.time.Instant;

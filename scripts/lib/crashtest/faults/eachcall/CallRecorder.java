@@ -1,0 +1,145 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.CallName;
+import scripts.lib.crashtest.calls.Interceptor;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
+
+/**
+ * Passes each call to the trap of the current cell, and records it if it concerns the record of any cell so far. This
+ * class is thread-safe.
+ */
+final class CallRecorder implements Interceptor {
+    /** These apply to each cell, because a call may be retried in a tight loop. */
+    private static final int MAX_FAILED_CALLS = 50;
+
+    private static final int MAX_CALLS = 400;
+
+    private final Stage stage;
+    private final Background background;
+    private final Set<CallName> usualNames;
+    private final Set<Integer> followed = new HashSet<>();
+
+    /** The records that the next COMMIT on each connection may concern. */
+    private final Map<Object, Set<Integer>> inputsByConnection = new HashMap<>();
+
+    /** The latest poll on each connection. Only its response can show that it concerns the record. */
+    private final Map<Object, Call> openPolls = new HashMap<>();
+
+    private final Set<Entry> omissions = new HashSet<>();
+    private Trap trap;
+    private int input;
+    private int calls;
+    private int failedCalls;
+
+    CallRecorder(Stage stage, Background background, List<Point> usual) {
+        this.stage = stage;
+        this.background = background;
+        usualNames = usual.stream().map(Point::genericName).collect(Collectors.toSet());
+    }
+
+    /** Call this just before the cell's record is fed, and before the recorder sees its first call. */
+    synchronized void beginCell(Trap cellTrap) {
+        trap = cellTrap;
+        input = stage.input().progress().fed();
+        calls = 0;
+        failedCalls = 0;
+        inputsByConnection.clear();
+        followed.add(input);
+        stage.record(new Evidence.Focus(input));
+    }
+
+    @Override
+    public synchronized Treatment treat(Call call) {
+        boolean hadFired = trap.hasFired();
+        Treatment treatment = trap.treat(call);
+        openPolls.remove(call.connection());
+
+        if (!hadFired && trap.hasFired()) {
+            record(input, call, Evidence.CallResult.HIT);
+        } else if (treatment == Treatment.Plain.FORWARD) {
+            follow(call, Evidence.CallResult.DONE);
+        } else if (treatment instanceof Treatment.Fail && call.genericName().commitsOffsets()) {
+            // The history has every commit with its offsets, so it must also say which of them have failed.
+            stage.record(describe(input, call, Evidence.CallResult.FAILED));
+        } else if (treatment instanceof Treatment.Fail && failedCalls++ < MAX_FAILED_CALLS) {
+            follow(call, Evidence.CallResult.FAILED);
+        }
+
+        if (call.endsTransaction()) {
+            inputsByConnection.remove(call.connection());
+        }
+        return treatment;
+    }
+
+    private void follow(Call call, Evidence.CallResult result) {
+        Set<Integer> inputs = new HashSet<>(call.inputs());
+        if (call.endsTransaction()) {
+            inputs.addAll(inputsByConnection.getOrDefault(call.connection(), Set.of()));
+        } else if (!background.includes(call)) {
+            stage.plan()
+                    .records()
+                    .sourcesIn(call.content().getBytes(ISO_8859_1))
+                    .forEach(inputs::add);
+        }
+        if (containsId(call.content())) {
+            inputs.add(input);
+        }
+
+        if (!inputs.isEmpty()) {
+            inputs.stream().filter(followed::contains).forEach(index -> record(index, call, result));
+        } else if (background.includes(call)) {
+            openPolls.put(call.connection(), call);
+        } else if (usualNames.contains(call.genericName()) && call.genericName().doesWork()) {
+            boolean isAlone = stage.input().progress().fed() <= input + 1;
+            record(input, call, isAlone ? result : Evidence.CallResult.AMBIGUOUS);
+        }
+    }
+
+    private boolean containsId(String text) {
+        String id = stage.plan().records().id(input);
+        return !id.isEmpty() && text.contains(id);
+    }
+
+    @Override
+    public synchronized void onResponse(Object connection, String bytes) {
+        trap.onResponse(connection, bytes);
+        if (openPolls.containsKey(connection) && containsId(bytes)) {
+            record(input, openPolls.remove(connection), Evidence.CallResult.DONE);
+        }
+    }
+
+    @Override
+    public synchronized void onJoined(Object connection, String label) {
+        trap.onJoined(connection, label);
+    }
+
+    /** Beyond the limit, the history says only once for each kind of call that it may be incomplete. */
+    private void record(int index, Call call, Evidence.CallResult result) {
+        Entry omission = describe(index, call, Evidence.CallResult.AMBIGUOUS);
+        if (result != Evidence.CallResult.AMBIGUOUS && calls++ < MAX_CALLS) {
+            inputsByConnection
+                    .computeIfAbsent(call.connection(), unused -> new HashSet<>())
+                    .add(index);
+            stage.record(describe(index, call, result));
+        } else if (omissions.add(omission)) {
+            stage.record(omission);
+        }
+    }
+
+    private Entry describe(int index, Call call, Evidence.CallResult result) {
+        String name = stage.plan().secrets().hide(call.genericName().toString());
+        return new Evidence.RecordCall(index, call.instance(), name, result);
+    }
+}

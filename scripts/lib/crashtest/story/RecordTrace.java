@@ -1,0 +1,150 @@
+package scripts.lib.crashtest.story;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import scripts.lib.crashtest.calls.CallName;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.story.TraceEvent.Arrival;
+import scripts.lib.crashtest.story.TraceEvent.Attempt;
+import scripts.lib.crashtest.story.TraceEvent.Boundary;
+import scripts.lib.crashtest.story.TraceEvent.Delivery;
+import scripts.lib.crashtest.story.TraceEvent.Restart;
+
+/**
+ * Everything that a history shows about one input record, in its order. Only the record of a cell has usual calls, and
+ * attempts at a dependency.
+ *
+ * @param ambiguousCalls the calls that couldn't be told from those for later records
+ * @param writes how far the record got in each topic to which it was written
+ * @param neededRestart true if the application exited or stopped working after the cell's fault
+ */
+public record RecordTrace(
+        int input,
+        List<TraceEvent> events,
+        List<UsualCall> usualCalls,
+        Set<CallName> ambiguousCalls,
+        Map<String, Entry.WriteState> writes,
+        boolean neededRestart) {
+
+    public <T extends TraceEvent> Stream<T> all(Class<T> kind) {
+        return events.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    public boolean has(Class<? extends TraceEvent> kind) {
+        return all(kind).findAny().isPresent();
+    }
+
+    /** Returns the part before the first such event, or all of the trace. */
+    public RecordTrace before(Predicate<TraceEvent> isEnd) {
+        return part(events.stream().takeWhile(isEnd.negate()).toList());
+    }
+
+    /** Returns the part after the last such event, or all of the trace. */
+    public RecordTrace after(Predicate<TraceEvent> isStart) {
+        int last = events.stream().map(isStart::test).toList().lastIndexOf(true);
+        return part(events.subList(last + 1, events.size()));
+    }
+
+    private RecordTrace part(List<TraceEvent> selected) {
+        return new RecordTrace(input, selected, usualCalls, ambiguousCalls, writes, neededRestart);
+    }
+
+    /** Leaves out everything from the moment at which a later fault made Kafka deliver the record again. */
+    public RecordTrace withoutLaterFaults() {
+        int end = before(Boundary.NEXT_FAULT::equals).events.size();
+        while (end < events.size() && !(events.get(end) instanceof Delivery)) {
+            end++;
+        }
+        return part(events.subList(0, end));
+    }
+
+    public Optional<Attempt> hit() {
+        return all(Attempt.class).filter(Attempt::isHit).findFirst();
+    }
+
+    RecordTrace afterHit() {
+        return after(event -> event instanceof Attempt attempt && attempt.isHit());
+    }
+
+    boolean isCommitted() {
+        return events.stream().anyMatch(TraceEvent::commitsRecord);
+    }
+
+    /** Returns true if the instance got the call through while the fault was meant to keep it from the server. */
+    public boolean hasEvadedFault() {
+        return hit().stream()
+                .anyMatch(hit -> afterHit()
+                        .before(event -> event == Boundary.FAULT_END || event instanceof Restart)
+                        .all(Attempt.class)
+                        .filter(later -> later.instance() == hit.instance() && later.outcome().reachedServer)
+                        .anyMatch(later -> later.usual().equals(hit.usual()) || mayReplace(later, hit.name())));
+    }
+
+    /** Returns true if another instance got the record while the fault lasted. */
+    public boolean wasTakenOver() {
+        return hit().stream()
+                .anyMatch(hit -> afterHit().before(Boundary.FAULT_END::equals).events.stream()
+                        .anyMatch(event -> event.instance() > 0 && event.instance() != hit.instance()));
+    }
+
+    public boolean mayHaveRepeated(UsualCall call) {
+        boolean isReplaced = hit().filter(hit -> hit.isAt(call)).isPresent()
+                && afterHit().all(Attempt.class).anyMatch(later -> mayReplace(later, call.name()));
+        return countEffects(call) + (isReplaced ? 1 : 0) > 1;
+    }
+
+    /** An unusual write to the same dependency may be a retry in another form. */
+    static boolean mayReplace(Attempt attempt, CallName call) {
+        return attempt.usual().isEmpty()
+                && attempt.name().mayWrite()
+                && attempt.outcome().reachedServer
+                && attempt.name().target().equals(call.target())
+                && !call.goesToKafka();
+    }
+
+    /** Counts the attempts that reached the server, except for those whose transaction was rolled back. */
+    long countEffects(UsualCall call) {
+        return IntStream.range(0, events.size())
+                .filter(index -> events.get(index) instanceof Attempt attempt
+                        && attempt.isAt(call)
+                        && (call.needsCommit() ? reachesCommit(index, attempt) : attempt.outcome().reachedServer))
+                .count();
+    }
+
+    private boolean reachesCommit(int index, Attempt statement) {
+        for (TraceEvent event : events.subList(index, events.size())) {
+            if (event instanceof Restart && event.instance() == statement.instance()) {
+                return false;
+            }
+            if (event instanceof Attempt next
+                    && event.instance() == statement.instance()
+                    && next.name().target().equals(statement.name().target())) {
+                if (next.name().endsTransaction()) {
+                    return next.outcome().reachedServer && !next.name().rollsBack();
+                }
+                if (next.outcome().isError() || !next.outcome().reachedServer) {
+                    return false;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the topics that stored the record, although the application doesn't usually write there. */
+    public Stream<String> unusualTopics() {
+        return writes.keySet().stream()
+                .filter(topic -> writes.get(topic).isStored())
+                .filter(topic ->
+                        usualCalls.stream().noneMatch(call -> call.name().writesTo(topic)));
+    }
+
+    /** Returns true if one output got the record more than once. */
+    public boolean hasArrivedTwice() {
+        return all(Arrival.class).distinct().count() < all(Arrival.class).count();
+    }
+}

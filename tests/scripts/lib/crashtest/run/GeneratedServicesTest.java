@@ -1,0 +1,228 @@
+package scripts.lib.crashtest.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import scripts.lib.core.events.Event;
+import scripts.lib.crashtest.app.InputThrottle;
+import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.checks.Judgement;
+import scripts.lib.crashtest.report.ResultBuilder;
+import scripts.lib.crashtest.report.ResultJson;
+import scripts.lib.crashtest.run.Blueprint.Operation;
+import scripts.lib.crashtest.story.Mechanism;
+import scripts.lib.crashtest.story.Story;
+
+/** Runs the table of calls on generated services, and compares all that it says with the services' own notes. */
+class GeneratedServicesTest {
+    private static final int MAX_SHOWN_FAILURES = 5;
+    private static final Pattern NAMED_CALL = Pattern.compile("call (\\d)( got no response)?");
+
+    @Test
+    void twoHundredServicesAgreeWithTheirOwnRecords() {
+        checkSeeds(0, 200);
+    }
+
+    @Tag("soak")
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    void tenThousandServicesAgreeWithTheirOwnRecords() {
+        checkSeeds(0, 10_000);
+    }
+
+    private static void checkSeeds(long first, long end) {
+        List<String> failures = LongStream.range(first, end)
+                .mapToObj(seed -> new Comparison(Blueprint.generate(seed)).findDisagreement())
+                .flatMap(Optional::stream)
+                .limit(MAX_SHOWN_FAILURES)
+                .toList();
+        assertTrue(failures.isEmpty(), String.join("\n\n", failures));
+    }
+
+    static final class Comparison {
+        private final Blueprint blueprint;
+        private final Design design = new Design();
+        private final Map<Integer, RecordFacts> facts = new HashMap<>();
+        private Event verdict;
+
+        Comparison(Blueprint blueprint) {
+            this.blueprint = blueprint;
+            design.service = (number, world) -> new GeneratedService(number, blueprint, world, facts);
+            design.isSink = blueprint.hasSink();
+            design.hasDatabase = !blueprint.calls().equals(List.of(Operation.PUBLISH));
+            design.deadLettersAfterErrors = blueprint.onError() == Blueprint.OnError.DEAD_LETTER;
+            design.instances = blueprint.instances();
+            design.guarantee = blueprint.guarantee();
+            design.rate = new InputThrottle.Rate(5, false);
+        }
+
+        Optional<String> findDisagreement() {
+            try {
+                Judgement judgement = Families.judge(Simulation.of(design, "inject every fault at each call")
+                        .app
+                        .history());
+                verdict = new Event(
+                        ResultJson.write(ResultBuilder.from(judgement)).asMap());
+
+                checkVerdict();
+                checkAccounts();
+                verdict.objects("calls").forEach(row -> row.objects("cells").forEach(cell -> checkCell(row, cell)));
+                judgement.all(Finding.Cause.class).forEach(this::checkAdvice);
+                return Optional.empty();
+            } catch (Exception | AssertionError e) {
+                return Optional.of(blueprint + "\n" + e);
+            }
+        }
+
+        private static boolean isLost(RecordFacts record) {
+            return record.copies + record.deadLetters == 0;
+        }
+
+        private static int duplicatesOf(RecordFacts record) {
+            return Math.max(0, record.copies - 1) + Math.max(0, record.deadLetters - 1);
+        }
+
+        private static boolean isStoredAndDead(RecordFacts record) {
+            return record.copies > 0 && record.deadLetters > 0;
+        }
+
+        private void checkVerdict() {
+            long lost = facts.values().stream().filter(Comparison::isLost).count();
+            long duplicated =
+                    facts.values().stream().mapToInt(Comparison::duplicatesOf).sum();
+            boolean isStrict = blueprint.guarantee().forbidsDuplicates();
+
+            String expected =
+                    isStrict && facts.values().stream().anyMatch(Comparison::isStoredAndDead) ? "incomplete" : "pass";
+            if (lost > 0 || (isStrict && duplicated > 0)) {
+                expected = "fail";
+                assertFalse(blueprint.isSafe(), "A safe design has failed: " + verdict.list("causes"));
+                assertTrue(verdict.has("stories"), "A failure has no story.");
+            }
+            assertEquals(expected, verdict.text("verdict"), verdict.text("text"));
+            assertEquals(List.of(lost, duplicated), List.of(verdict.whole("lost"), verdict.whole("duplicated")));
+            assertTrue(lost > 0 || !blueprint.losesInTable(), "The table has missed a loss that the design allows.");
+        }
+
+        private void checkAccounts() {
+            Event records = verdict.object("records").orElseThrow();
+            assertEquals(facts.size(), records.whole("arrived") + records.whole("lost"), "The records don't add up.");
+            assertEquals(blueprint.calls().size() + 1, verdict.objects("calls").size(), "Each call needs one row.");
+            if (verdict.has("untested")) {
+                assertEquals(
+                        blueprint.calls().contains(Operation.AUDIT),
+                        verdict.list("untested").toString().contains(GeneratedService.BATCHED_STATEMENT),
+                        "A statement inside a batch must be listed as untested.");
+            }
+        }
+
+        private void checkCell(Event row, Event cell) {
+            if (!cell.has("id")) {
+                return;
+            }
+            RecordFacts record = facts.get(design.input.indexOf(cell.text("id")));
+            String context = "The cell " + cell.fields() + " at " + row.text("call") + " was " + record;
+
+            boolean hasHappened = hasHappenedAsNamed(cell.text("fault"), row.text("call"), record);
+            assertEquals(hasHappened ? resultOf(record) : "skipped", cell.text("result"), context);
+            if (hasHappened) {
+                List<?> marks = cell.list("marks");
+                assertEquals(record.causedRestart, marks.contains("restarted"), "restarted: " + context);
+                assertEquals(isStoredAndDead(record), marks.contains("dead-lettered"), "dead-lettered: " + context);
+                assertEquals(
+                        hasUncheckedRepetition(record), marks.contains("written-twice"), "written-twice: " + context);
+            }
+        }
+
+        private static boolean hasHappenedAsNamed(String fault, String call, RecordFacts record) {
+            if (call.equals(KafkaCall.COMMIT)) {
+                return true;
+            }
+            return record.disturbedCall.label.equals(call)
+                    && switch (fault) {
+                        case "error" -> record.disturbance instanceof Treatment.Fail;
+                        case "lost-response" -> record.disturbance instanceof Treatment.LoseResponse;
+                        case "stop", "rebalance" -> record.disturbance instanceof Treatment.Fail && !record.evadedFault;
+                        case "overtaken" -> record.wasOvertaken;
+                        case "pause" -> record.wasTakenOver;
+                        default ->
+                            record.disturbance instanceof Treatment.Hold
+                                    || record.disturbance == Treatment.Plain.DISCARD;
+                    };
+        }
+
+        private static String resultOf(RecordFacts record) {
+            if (isLost(record)) {
+                return "lost";
+            } else if (duplicatesOf(record) > 0) {
+                return "duplicated";
+            }
+            return record.deadLetters > 0 ? "dead-letter" : "once";
+        }
+
+        /** A sink is known to check a write only if that is the service's only one. */
+        private boolean hasUncheckedRepetition(RecordFacts record) {
+            List<Operation> writes = blueprint.calls().stream()
+                    .filter(Operation::writesToDatabase)
+                    .toList();
+            return !writes.equals(List.of(Operation.STORE))
+                    && writes.stream().anyMatch(write -> Collections.frequency(record.effects, write) > 1);
+        }
+
+        private void checkAdvice(Finding.Cause cause) {
+            Story story = cause.story().orElseThrow();
+            RecordFacts record = facts.get(story.input());
+            String context = story.headline() + " " + cause.text() + " It was " + record
+                    + story.lines().stream()
+                            .map(line -> "\n  " + line.number() + " " + line.text() + " " + line.result())
+                            .collect(Collectors.joining());
+
+            if (story.signature().mechanisms().isEmpty()) {
+                assertEquals("", cause.text(), context);
+            } else {
+                assertTrue(
+                        story.signature().mechanisms().stream().anyMatch(mechanism -> isCause(mechanism, record)),
+                        "Wrong cause: " + context);
+            }
+
+            // If a rebalance drops work that was only delayed, no event in the trace shows that.
+            boolean isDetermined = record.disturbance instanceof Treatment.Fail || blueprint.instances() == 1;
+            assertFalse(cause.text().isEmpty() && isLost(record) && isDetermined, "No cause: " + context);
+
+            NAMED_CALL.matcher(cause.text()).results().forEach(named -> {
+                Event row = verdict.objects("calls").get(Integer.parseInt(named.group(1)) - 1);
+                boolean tookEffect = record.effects.stream().anyMatch(effect -> effect.label.equals(row.text("call")));
+                assertEquals(named.group(2) != null, tookEffect, "Wrong call: " + context);
+                assertTrue(
+                        record.disturbedCall == null
+                                || record.effects.contains(record.disturbedCall)
+                                || record.disturbedCall.label.equals(row.text("call")),
+                        "Another call was disturbed: " + context);
+            });
+        }
+
+        private static boolean isCause(Mechanism mechanism, RecordFacts record) {
+            return switch (mechanism) {
+                case EARLY_COMMIT -> isLost(record) && record.wasCommittedEarly;
+                case IGNORED_FAILURE, IGNORED_REJECTION -> isLost(record) && record.wasIgnored;
+                case REPEATED_WORK -> duplicatesOf(record) > 0;
+                default -> false;
+            };
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package scripts.lib.crashtest.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import scripts.lib.crashtest.calls.Treatment;
+
+/** What really happened to one record, as the generated service noted it. None of this comes from a history. */
+final class RecordFacts {
+    /** The calls that took effect for good, once for each time. */
+    final List<Blueprint.Operation> effects = new ArrayList<>();
+
+    /** The first call for the record that the proxy didn't simply forward, and what it did instead. */
+    Blueprint.Operation disturbedCall;
+
+    Treatment disturbance;
+
+    int copies;
+    int deadLetters;
+    boolean isHeld;
+    boolean wasOvertaken;
+    boolean wasTakenOver;
+
+    /** A retry in another form has reached the database. */
+    boolean evadedFault;
+
+    boolean wasCommittedEarly;
+    boolean wasIgnored;
+    boolean causedRestart;
+
+    @Override
+    public String toString() {
+        return "disturbed at " + disturbedCall + ", effects " + effects + ", " + copies + " copies, " + deadLetters
+                + " dead letters";
+    }
+}

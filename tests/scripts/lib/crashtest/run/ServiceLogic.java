@@ -1,0 +1,20 @@
+package scripts.lib.crashtest.run;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** The program that a simulated instance runs. */
+interface ServiceLogic {
+    void start();
+
+    void tick(long nowMs, BooleanSupplier isAlive);
+
+    void onSigterm();
+
+    /** Returns the state that the supervisor reports, once the process needs a restart. */
+    Optional<String> ending();
+
+    int joins();
+
+    default void onInjectedFault() {}
+}

@@ -18,7 +18,9 @@ import scripts.lib.crashtest.story.TraceEvent.Sigterm;
 
 /** Says why a record was lost or repeated. It gives advice only if the record's trace proves the cause. */
 public final class Diagnosis {
-    private final History history;
+    private static final String WENT_ON = "The application went on";
+
+private final History history;
     private final RecordTrace trace;
 
     /** The calls from the fault onwards that never took effect. */
@@ -240,7 +242,7 @@ public final class Diagnosis {
                     + " an unfinished record, even during a shutdown.";
         }
         return new Conclusion(
-                (process.isCommitted() ? committed : "The application went on") + ", although " + call
+                (process.isCommitted() ? committed : WENT_ON) + ", although " + call
                         + (trace.countEffects(call) == 0 ? " never succeeded. " : " got no response. ") + advice,
                 call.name().goesToKafka() ? Mechanism.IGNORED_REJECTION : Mechanism.IGNORED_FAILURE);
     }
@@ -279,8 +281,7 @@ public final class Diagnosis {
 
     /** Outside the table of calls, the trace lacks the calls to dependencies, so it often leaves the cause open. */
     private Conclusion explainByKafkaTraffic() {
-        if (writeState() == Entry.WriteState.REJECTED && trace.isCommitted()) {
-            String fact = committed + ", although Kafka rejected its output.";
+        if (writeState() == Entry.WriteState.REJECTED && (trace.isCommitted() || !trace.has(Restart.class))) { String fact = (trace.isCommitted() ? committed : WENT_ON) + ", although Kafka rejected its output.";
             return mayBeHandedOver()
                     ? new Conclusion(
                             fact,

@@ -59,7 +59,12 @@ final class CallSurvey {
         return index > 0 && committedBy(points.get(index - 1)).equals(committedBy(point));
     }
 
-    /** Returns the other statements that are sent together with the call. */
+    /** Returns true if neither the call nor its transaction writes anything. */
+boolean onlyReads(Point point) {
+return !point.commitsOffsets() && !point.genericName().beginsTransaction() && points.stream().noneMatch(other -> committedBy(other).equals(committedBy(point)) && other.genericName().mayWrite());
+}
+
+/** Returns the other statements that are sent together with the call. */
     Stream<String> batchOf(Point point) {
         return batches.get(point).stream()
                 .filter(label -> !List.of("", Call.BEGIN, point.describe()).contains(label));

@@ -33,7 +33,5 @@ record Point(String target, Optional<String> label, int occurrence) {
         return genericName().commitsOffsets();
     }
 
-    boolean onlyReads() {
-        return genericName().doesWork() && !genericName().mayWrite();
-    }
+    
 }

@@ -65,7 +65,7 @@ final class TableRun {
                 .filter(point -> selection.includes(numberOf(point), hide(point.name())))
                 .toList();
         List<Point> tested = selected.stream()
-                .sorted(Comparator.comparing(Point::onlyReads)
+                .sorted(Comparator.comparing(survey::onlyReads)
                         .thenComparing(point -> stage.plan().limits().failsFast() && !followsStoredWork(point)))
                 .limit(MAX_POINTS)
                 .toList();
@@ -96,7 +96,7 @@ final class TableRun {
     private void testAll(List<Point> tested) throws Exception {
         Deque<Cell> cells = selection.faults().stream()
                 .flatMap(fault -> tested.stream().map(point -> new Cell(fault, point)))
-                .sorted(Comparator.comparing(cell -> cell.fault != CallFault.CRASH && cell.point.onlyReads()))
+                .sorted(Comparator.comparing(cell -> cell.fault != CallFault.CRASH && survey.onlyReads(cell.point)))
                 .collect(Collectors.toCollection(ArrayDeque::new));
 
         boolean lacksRecords = points.isEmpty() && !records.hasSpare(1);
@@ -110,9 +110,10 @@ final class TableRun {
                 long left = cells.stream()
                         .filter(later -> findObstacle(later.fault, later.point).isEmpty())
                         .count();
-                say(cell.fault.heading() + " at call " + numberOf(cell.point) + " (" + cell.point.name() + "), " + left
+                String name = cell.fault.heading() + " at call " + numberOf(cell.point);
+say(name + " (" + cell.point.name() + "), " + left
                         + " more to go");
-                test(cell.fault, cell.point);
+                try (Hook wait = stage.clock().awaited().begin("the end of " + name)) { test(cell.fault, cell.point); }
             }
         }
 

@@ -175,6 +175,7 @@
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Causes.java
 //SOURCES ../lib/crashtest/checks/Clues.java
+//SOURCES ../lib/crashtest/checks/CommitCheck.java
 //SOURCES ../lib/crashtest/checks/CommitTimer.java
 //SOURCES ../lib/crashtest/checks/CoverageCheck.java
 //SOURCES ../lib/crashtest/checks/DestinationCheck.java
@@ -221,6 +222,7 @@
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyCheck.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyFault.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyUse.java
+//SOURCES ../lib/crashtest/faults/dependencies/HungCall.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxic.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxics.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtime.java

@@ -54,8 +54,17 @@ public final class AppDrain {
 
     private void awaitNewCommit() throws Exception {
         int end = progress.fed() + (app.feeder().willFeedMore() ? 1 : 0);
-        Callable<Boolean> isCaughtUp = () -> !app.isStarting()
-                && (app.state().traffic.commitsOffsets() ? progress.committedPrefix() >= end : hasOutputFrom(end - 1));
+        IdleTimer sinceHandled = new IdleTimer(app::nanoTime);
+        Callable<Boolean> isCaughtUp = () -> {
+            if (app.isStarting() || progress.handledPrefix() < end) {
+                sinceHandled.reset();
+            }
+
+            // Once only the commit is missing, the output of later records must not extend the wait.
+            boolean isOver = progress.committedPrefix() >= end
+                    || sinceHandled.sinceChange(end).compareTo(timeouts.patience()) > 0;
+            return !app.isStarting() && (app.state().traffic.commitsOffsets() ? isOver : hasOutputFrom(end - 1));
+        };
 
         // With a continuous input, one partition may be stuck while the others make progress for ever.
         if (!waits.whileHandling(end, isCaughtUp) && (app.isStarting() || progress.handledPrefix() < end)) {
@@ -65,6 +74,9 @@ public final class AppDrain {
             if (!waits.whileProgressing(waits::nudgeDelay, () -> !app.isStarting() && isHandledUpTo(end))) {
                 throw stalled(waited);
             }
+        }
+        if (app.state().traffic.commitsOffsets() && progress.committedPrefix() < end) {
+            app.record(new Entry.CommitOverdue());
         }
     }
 

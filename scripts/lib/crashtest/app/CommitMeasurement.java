@@ -13,8 +13,8 @@ import scripts.lib.crashtest.history.Entry;
 
 /** Learns how the application commits, so that later waits can be long enough. */
 public final class CommitMeasurement {
-    /** A consumer that hasn't joined a group may keep its offsets elsewhere, and never commit. */
-    private static final Duration FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP = Duration.ofSeconds(10);
+    /** A consumer that hasn't asked for its group's offsets keeps its position elsewhere, and may never commit. */
+    private static final Duration UNLIKELY_COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final RunState state;
     private final Traffic traffic;
@@ -31,10 +31,9 @@ public final class CommitMeasurement {
     /** Finds out whether and how often the application commits. Call this after the first input has drained. */
     public void run() throws Exception {
         if (!traffic.usesShareGroup() && !state.plan.input().isHttp()) {
-            boolean usesGroup = traffic.hasJoinedGroup() || traffic.usesGroupOffsets();
             await(
                     "the application's first commit",
-                    usesGroup ? AppTimeouts.LONGEST_COMMIT_INTERVAL : FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP,
+                    traffic.usesGroupOffsets() ? AppTimeouts.LONGEST_COMMIT_INTERVAL : UNLIKELY_COMMIT_TIMEOUT,
                     traffic::commitsOffsets);
         }
 
@@ -45,16 +44,15 @@ public final class CommitMeasurement {
             // Another group may read a further topic, and commit later. A table has no commits at all.
             await(
                     "a commit in each input topic",
-                    FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP,
+                    UNLIKELY_COMMIT_TIMEOUT,
                     () -> traffic.commitsOffsetsOfAll(state.plan.input().topicNames()));
-            measureCommitInterval();
         }
-        state.timeouts.setUsualDelay(traffic.commitsOffsets() ? progress.longestCommitDelay() : progress.longestWait());
+        state.timeouts.setUsualDelay(traffic.commitsOffsets() ? measureCommitDelay() : progress.longestWait());
     }
 
-    private void await(String subject, Duration timeout, Callable<Boolean> condition) throws Exception {
+    private boolean await(String subject, Duration timeout, Callable<Boolean> condition) throws Exception {
         try (Hook wait = state.awaited.begin(subject)) {
-            waits.within(timeout, condition);
+            return waits.within(timeout, condition);
         }
     }
 
@@ -81,14 +79,20 @@ public final class CommitMeasurement {
      * A commit timer starts with the consumer, so the first commit says little about its interval. A record that is fed
      * just after a commit waits for a whole one.
      */
-    private void measureCommitInterval() throws Exception {
+    private Duration measureCommitDelay() throws Exception {
         InputProgress progress = state.input.progress();
+        Duration firstDelay = progress.longestCommitDelay();
         if (!traffic.hasCommittedRepeatedly()) {
             state.input.feeder().feedUpTo(progress.fed() + 1);
-            await(
+            if (!await(
                     "a second commit, which shows the commit interval",
                     AppTimeouts.LONGEST_COMMIT_INTERVAL,
-                    () -> progress.committedPrefix() == progress.fed());
+                    () -> progress.committedPrefix() == progress.fed())) {
+                // A wait without a result isn't an interval, and must not lengthen all later waits.
+                history.accept(new Entry.CommitOverdue());
+                return firstDelay;
+            }
         }
+        return progress.longestCommitDelay();
     }
 }

@@ -24,7 +24,7 @@ public final class Judgement {
             all.addAll(preconditions);
             all.addAll(List.of(new RequestCheck(), new IdCheck(), new ReferenceCheck(), new OrderCheck()));
             all.addAll(others);
-            all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck()));
+            all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
             all.addAll(remarks);
             all.addAll(List.of(new FaultCheck(), new CoverageCheck(), new SymptomCheck()));
             return all;

@@ -256,6 +256,10 @@ public interface Entry {
     @Op("reduced-rate")
     record ReducedRate(long requested, long achieved) implements Entry {}
 
+    /** The run gave up waiting for the commit of records that the application had handled. */
+    @Op("commit-overdue")
+    record CommitOverdue() implements Entry {}
+
     /** Without a committed offset, the application starts at the end of its input. */
     @Op("starts-at-latest")
     record StartsAtLatest() implements Entry {}

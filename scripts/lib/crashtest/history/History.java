@@ -133,6 +133,10 @@ public final class History {
         return hasHttpInput;
     }
 
+    public boolean hasFault(String... kinds) {
+        return all(Entry.Fault.class).stream().map(Entry.Fault::kind).anyMatch(List.of(kinds)::contains);
+    }
+
     public boolean isMirrored() {
         return last(Entry.Mirrored.class).isPresent();
     }

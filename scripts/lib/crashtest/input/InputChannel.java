@@ -8,6 +8,11 @@ public interface InputChannel {
     /** Starts to send the record with this index, and adds it to the table of inputs. */
     void send(int index, long timestampMs);
 
+    /** Commits the task's records in one transaction. No other thread may send meanwhile. */
+    default void inTransaction(Runnable sends) {
+        throw new UnsupportedOperationException("Only a topic has transactions.");
+    }
+
     /** Returns true if a further record would only wait behind others. */
     boolean isBusy();
 

@@ -89,6 +89,13 @@ public final class InputFeeder {
         feedUpTo(Math.min(count() + records, pace.limit));
     }
 
+    /** Feeds a burst in one transaction, and returns its size. */
+    public synchronized int feedTransaction(int records) {
+        int before = count();
+        channel.inTransaction(() -> feedBurst(records));
+        return count() - before;
+    }
+
     public synchronized void setPace(Pace newPace) {
         pace = newPace;
     }

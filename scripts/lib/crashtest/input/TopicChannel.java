@@ -19,6 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -33,13 +34,16 @@ import scripts.lib.crashtest.input.schema.RecordCodec;
 /** Writes the input to Kafka. It chooses the partitions as Kafka's default partitioner does for a key. */
 public final class TopicChannel implements InputChannel {
     private static final long NO_OFFSET = -1;
+    private static final String TRANSACTIONAL_ID = "crash-test-input-transactions";
 
     private final InputPlan plan;
     private final InputTable inputs;
     private final Consumer<Entry> history;
+    private final Properties properties;
     private final Producer<byte[], byte[]> producer;
     private final Map<String, UnaryOperator<byte[]>> encoders = new ConcurrentHashMap<>();
 
+    private volatile Optional<Producer<byte[], byte[]>> transaction = Optional.empty();
     private volatile int partitionCount;
     private volatile Exception failure;
 
@@ -52,7 +56,7 @@ public final class TopicChannel implements InputChannel {
 
         // The producer must outlast any outage in a scenario.
         long patienceMs = ExperimentCluster.PATIENCE.toMillis();
-        Properties properties = connection.client(
+        properties = connection.client(
                 "client.id",
                 "crash-test-input",
                 "request.timeout.ms",
@@ -142,9 +146,31 @@ public final class TopicChannel implements InputChannel {
         });
     }
 
+    @Override
+    public void inTransaction(Runnable sends) {
+        Properties settings = (Properties) properties.clone();
+        settings.putAll(Map.of("client.id", TRANSACTIONAL_ID, "transactional.id", TRANSACTIONAL_ID));
+
+        // The offsets must keep the order of the input.
+        producer.flush();
+        var writer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        try {
+            transaction = Optional.of(writer);
+            writer.initTransactions();
+            writer.beginTransaction();
+            sends.run();
+            writer.commitTransaction();
+        } catch (KafkaException e) {
+            throw new Cli.Exit(Cli.INCOMPLETE, "Kafka didn't commit a transaction of the input: " + Cli.reason(e));
+        } finally {
+            transaction = Optional.empty();
+            writer.close(Duration.ZERO);
+        }
+    }
+
     private CompletableFuture<RecordMetadata> write(ProducerRecord<byte[], byte[]> message) {
         CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
-        var unused = producer.send(message, (stored, error) -> {
+        var unused = transaction.orElse(producer).send(message, (stored, error) -> {
             if (error == null) {
                 result.complete(stored);
             } else {

@@ -34,8 +34,9 @@ final class BadRecordRun {
 
     @SuppressWarnings("try") // The hook is only closed.
     void feed(BadRecordKind kind) throws Exception {
-        // With --max-stall, a stop is a failure like any other.
-        boolean mayStop = stage.plan().limits().maxStall().isEmpty();
+        // A repeated event is valid, so a stop at it is a failure like any other. With --max-stall, every stop is.
+        boolean mayStop = kind != BadRecordKind.REPEATED
+                && stage.plan().limits().maxStall().isEmpty();
         try (Hook excuse = stage.clock().excuses().excuseWhile(() -> mayStop)) {
             int exitsBefore = stage.instances().exits();
             stage.input().feeder().feedBurst(NEIGHBORS);

@@ -62,9 +62,7 @@ public final class Dependencies implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        boolean hasRun = history.all(Entry.Fault.class).stream()
-                .anyMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY
-                        && fault.kind().equals("hang"));
+        boolean hasRun = history.hasFault(DependencyFault.HANG.name, DependencyFault.HANG_ONCE.name);
         return hasRun || history.all(DependencyUse.class).isEmpty()
                 ? Optional.empty()
                 : Optional.of("A dependency that hangs. Use --scenario dependencies.");
@@ -89,6 +87,7 @@ public final class Dependencies implements Family {
             steps.add(Step.of("slow " + name + " by 200ms for 3s", RECOVERY));
             steps.add(Step.of("hang " + name + " for 3s", RECOVERY));
             steps.add(Step.of(outageOf(name), "wait 1500ms", "crash app", RECOVERY));
+            steps.add(Step.of("hang " + name + " once", RECOVERY).optionalIf(true));
         }
         return steps;
     }
@@ -125,7 +124,12 @@ public final class Dependencies implements Family {
 
     @Override
     public List<Class<? extends Entry>> entries() {
-        return List.of(DependencyUse.class);
+        return List.of(DependencyUse.class, HungCall.Blocked.class);
+    }
+
+    @Override
+    public List<HistoryCheck> checks() {
+        return List.of(HungCall::check);
     }
 
     @Override

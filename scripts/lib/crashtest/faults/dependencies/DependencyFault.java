@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.RunClock;
 import scripts.lib.faults.model.ApplicationFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
@@ -13,56 +14,34 @@ import scripts.lib.faults.model.ScenarioLine;
 
 /** The faults on a server that the application depends on. They end by themselves, and may overlap other faults. */
 public final class DependencyFault extends ApplicationFault {
-    private interface Maker {
-        Toxic make(Server server, Fault.Request request, Stage stage);
-    }
+    public static final DependencyFault DOWN = new DependencyFault("down", "down NAME for 3s", "Outage of ");
+    public static final DependencyFault RESET = new DependencyFault("reset", "reset NAME", "Reset connections to ");
+    public static final DependencyFault SLOW = new DependencyFault("slow", "slow NAME by 200ms for 3s", "Latency of ");
+    public static final DependencyFault HANG = new DependencyFault("hang", "hang NAME for 3s", "No response from ");
+    public static final DependencyFault DROP =
+            new DependencyFault("drop", "drop NAME responses", "Lost responses from ");
+    static final DependencyFault HANG_ONCE = new DependencyFault("hang-once", "hang NAME once", "One hung call to ");
 
-    public static final DependencyFault DOWN = new DependencyFault(
-            "down",
-            "down NAME for 3s",
-            "Outage of ",
-            (server, request, stage) -> new Toxics.Down(server, stage.clock().time(), request.duration()));
-    public static final DependencyFault RESET = new DependencyFault(
-            "reset",
-            "reset NAME",
-            "Reset connections to ",
-            (server, request, stage) -> new Toxics.Reset(server, stage.clock().time()));
-    public static final DependencyFault SLOW = new DependencyFault(
-            "slow",
-            "slow NAME by 200ms for 3s",
-            "Latency of ",
-            (server, request, stage) -> new Toxics.Latency(
-                    server, stage.clock().time(), request.duration(), Duration.parse(request.text())));
-    public static final DependencyFault HANG = new DependencyFault(
-            "hang",
-            "hang NAME for 3s",
-            "No response from ",
-            (server, request, stage) -> new Toxics.Hang(server, stage.clock().time(), request.duration()));
-    public static final DependencyFault DROP = new DependencyFault(
-            "drop",
-            "drop NAME responses",
-            "Lost responses from ",
-            (server, request, stage) ->
-                    new Toxics.LostResponses(server, stage.clock().time(), progressOf(stage)));
+    public static final List<Fault> ALL = List.of(DOWN, RESET, SLOW, HANG, DROP, HANG_ONCE);
 
-    public static final List<Fault> ALL = List.of(DOWN, RESET, SLOW, HANG, DROP);
-
+    private static final String ONCE = "once";
     private static final String RESPONSES = "responses";
 
     private final String example;
     private final String title;
-    private final Maker maker;
 
-    private DependencyFault(String keyword, String example, String title, Maker maker) {
-        super(keyword, keyword + "-dependency");
+    private DependencyFault(String kind, String example, String title) {
+        super(example.substring(0, example.indexOf(' ')), kind + "-dependency");
         this.example = example;
         this.title = title;
-        this.maker = maker;
     }
 
     /** A slow node has no delay, and a slow link has no duration. */
     @Override
     public boolean claims(ScenarioLine line) {
+        if (this == HANG_ONCE) {
+            return line.hasRemaining(ONCE) && !line.hasRemaining("for");
+        }
         return this == DROP
                 ? line.hasRemaining(RESPONSES) || line.hasRemaining("response")
                 : line.hasRemaining("by")
@@ -73,14 +52,15 @@ public final class DependencyFault extends ApplicationFault {
     @Override
     public Fault.Request parse(ScenarioLine line) {
         Fault.Request request = Fault.Request.of(this, line.take("the name of a dependency, as in '" + example + "'"));
-        if (this == DROP) {
-            line.takeWord(RESPONSES, example);
+        if (this == DROP || this == HANG_ONCE) {
+            line.takeWord(this == DROP ? RESPONSES : ONCE, example);
+            return request;
         }
         if (this == SLOW) {
             line.takeWord("by", example);
             request = request.withText(line.takeDurationAfter("by").toString());
         }
-        if (this == DROP || this == RESET) {
+        if (this == RESET) {
             return request;
         }
 
@@ -94,9 +74,22 @@ public final class DependencyFault extends ApplicationFault {
     }
 
     @Override
-    public Injection inject(FaultSite site, Fault.Request request) {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         Stage stage = site.require(Stage.class);
-        Toxic toxic = maker.make(stage.calls().server(request.target()), request, stage);
+        Server server = stage.calls().server(request.target());
+        if (this == HANG_ONCE) {
+            HungCall.inject(stage, server);
+            return Injection.onClient();
+        }
+
+        RunClock clock = stage.clock().time();
+        Toxic toxic = switch (keyword()) {
+            case "down" -> new Toxics.Down(server, clock, request.duration());
+            case "reset" -> new Toxics.Reset(server, clock);
+            case "slow" -> new Toxics.Latency(server, clock, request.duration(), Duration.parse(request.text()));
+            case "hang" -> new Toxics.Hang(server, clock, request.duration());
+            default -> new Toxics.LostResponses(server, clock, progressOf(stage));
+        };
         toxic.start();
         return Injection.onClient().lastingAs(toxic);
     }

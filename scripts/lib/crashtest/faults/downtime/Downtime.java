@@ -9,15 +9,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.InputRecords;
 import scripts.lib.faults.model.FaultTask;
 
-/** Changes the input while the application is stopped. */
+/** Changes the shape of the input, and stops the application for that if necessary. */
 final class Downtime {
     private static final Duration BACKLOG_TIME = Duration.ofSeconds(10);
     private static final Duration NEW_PARTITIONS_TIME = Duration.ofSeconds(1);
     private static final int ADDED_PARTITIONS = 2;
     private static final int INSPECTED_KEYS = 1_000;
+    private static final int TRANSACTIONS = 3;
+    private static final int RECORDS_PER_TRANSACTION = 12;
 
     private Downtime() {}
 
@@ -31,6 +34,17 @@ final class Downtime {
             stage.input().topics().addPartitions(ADDED_PARTITIONS);
             stage.input().pacing().feedBurst(NEW_PARTITIONS_TIME);
         });
+    }
+
+    /** Each commit marker takes an offset. Nothing is aborted, because read_uncommitted would deliver those records. */
+    static void feedTransactions(Stage stage) {
+        int fed = 0;
+        for (int number = 0; number < TRANSACTIONS; number++) {
+            fed += stage.input().feeder().feedTransaction(RECORDS_PER_TRANSACTION);
+        }
+        if (fed == 0) {
+            stage.record(new Entry.Missed("the input file had too few records"));
+        }
     }
 
     static Optional<String> whyPartitionsAreFixed(Stage stage) {

@@ -8,35 +8,38 @@ import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageFault;
 import scripts.lib.crashtest.faults.Step;
-import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
-/** The steps "feed backlog" and "add partitions". */
+/** The steps "feed backlog", "add partitions" and "feed transactions". */
 public final class Downtimes implements Family {
     private static final StageFault BACKLOG =
             new StageFault("feed backlog", "Backlog during a downtime", Downtime::buildBacklog);
     private static final StageFault PARTITIONS = new StageFault(
             "add partitions", "New partitions", line -> line.peek().startsWith("partition"), Downtime::addPartitions);
+    private static final StageFault GAPS =
+            new StageFault("feed transactions", "Offset gaps from transactions", Downtime::feedTransactions);
 
     @Override
     public List<StageFault> faults() {
-        return List.of(BACKLOG, PARTITIONS);
+        return List.of(BACKLOG, PARTITIONS, GAPS);
     }
 
     @Override
     public Optional<String> describeUntested(History history) {
-        boolean hasRun = history.all(Entry.Fault.class).stream()
-                .anyMatch(fault ->
-                        fault.title().equals(BACKLOG.title) || fault.title().equals(PARTITIONS.title));
-        return hasRun || history.hasHttpInput()
+        return history.hasFault(BACKLOG.name, PARTITIONS.name, GAPS.name) || history.hasHttpInput()
                 ? Optional.empty()
-                : Optional.of("A backlog, and new partitions. Use --scenario all.");
+                : Optional.of("A backlog, new partitions, and offset gaps. Use --scenario all.");
     }
 
     @Override
     public List<Step> steps(Scope scope, AppTraits app) {
-        return scope == Scope.ALL ? List.of(Step.of(BACKLOG.step), Step.of(PARTITIONS.step)) : List.of();
+        return scope == Scope.ALL
+                ? List.of(
+                        Step.of(BACKLOG.step),
+                        Step.of(PARTITIONS.step),
+                        Step.of(GAPS.step).optionalIf(true))
+                : List.of();
     }
 
     @Override
@@ -46,6 +49,10 @@ public final class Downtimes implements Family {
             public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
                 if (app.plan().input().isHttp()) {
                     return Optional.of(AppTraits.NO_INPUT_TOPIC);
+                }
+                if (action.fault().equals(Optional.of(GAPS))
+                        && !stage.input().progress().output.tracksIds()) {
+                    return Optional.of("a run without faults wouldn't have the same offsets");
                 }
                 return action.fault().equals(Optional.of(PARTITIONS))
                         ? Downtime.whyPartitionsAreFixed(stage)

@@ -29,7 +29,7 @@ final class Design {
         MARKS_FIRST,
         /** It skips the rest of a batch after a record without a value. */
         DROPS_BATCH,
-        /** It exits at a record without a value. */
+        /** It exits at any altered record. */
         STOPS_AT_BAD_RECORD,
         /** It stores a record again whenever it repeats a call. */
         REPEATS_BLINDLY,
@@ -41,6 +41,9 @@ final class Design {
         COMMITS_AT_STOP,
         /** If a rebalance comes while a call fails, it never reads that partition again. */
         STAYS_PAUSED,
+        /** It commits nothing once the input has had a transaction. */
+        STOPS_COMMITTING_AT_GAP,
+        COMMITS_ONLY_ONCE,
         STALLS_AFTER_RESTART,
         /** After a restart, it handles all partitions except the first. */
         STALLS_IN_ONE_PARTITION
@@ -91,6 +94,7 @@ final class Design {
 
     InputRecords input = Inputs.generated("{id}");
 
+    Optional<Duration> callTimeout = Optional.empty();
     long outputDelayMs;
     long startupMs = 500;
     Duration timeToFindNode = Duration.ZERO;

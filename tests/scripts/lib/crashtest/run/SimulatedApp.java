@@ -44,6 +44,7 @@ final class SimulatedApp implements RunningApp {
         Calls calls = new Calls(new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {})));
         state = new RunState(plan, clock, group, kafka, calls, input);
         kafka.hasGroup = design.storesInDatabase || design.instances > 1;
+        kafka.fetchesOffsets = kafka.hasGroup && design.commitIntervalMs >= 0;
         SimulatedDatabase database = new SimulatedDatabase(calls);
         calls.add(database);
         var surroundings = new SimulatedService.Surroundings(state, group, kafka, database, output, entries::add);

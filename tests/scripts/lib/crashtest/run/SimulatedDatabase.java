@@ -20,6 +20,7 @@ final class SimulatedDatabase implements Server {
 
     private final Calls calls;
     private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<Boolean>> openCalls = new CopyOnWriteArrayList<>();
     private boolean isUsed;
 
     SimulatedDatabase(Calls calls) {
@@ -38,11 +39,14 @@ final class SimulatedDatabase implements Server {
             return CompletableFuture.completedFuture(false);
         }
 
-        return releaseOf(treatment).thenApply(released -> {
+        CompletableFuture<Boolean> result = releaseOf(treatment).thenApply(released -> {
             effect.run();
             calls.onResponse(call.connection(), "");
             return !losesResponse(treatment) && rules.stream().noneMatch(rule -> rule.dropsResponse(call));
         });
+        openCalls.add(result);
+        openCalls.removeIf(CompletableFuture::isDone);
+        return result;
     }
 
     static boolean losesResponse(Treatment treatment) {
@@ -77,7 +81,9 @@ final class SimulatedDatabase implements Server {
     }
 
     @Override
-    public void resetConnections() {}
+    public void resetConnections() {
+        openCalls.forEach(call -> call.complete(false));
+    }
 
     @Override
     public boolean isBusy(Duration time) {

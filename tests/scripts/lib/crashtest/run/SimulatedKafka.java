@@ -27,6 +27,8 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     final long[] committed = new long[PARTITIONS];
     final SortedSet<String> writtenTopics = new TreeSet<>();
     boolean hasGroup;
+    boolean hasGaps;
+    boolean fetchesOffsets;
     long fedAtMs;
     long writtenAtNanos = -1;
     long firstCommitMs = -1;
@@ -54,6 +56,12 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
         inputs.put(input);
         history.accept(input);
         fedAtMs = timestampMs;
+    }
+
+    @Override
+    public void inTransaction(Runnable sends) {
+        sends.run();
+        hasGaps = true;
     }
 
     @Override
@@ -129,7 +137,7 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
 
     @Override
     public boolean usesGroupOffsets() {
-        return commitsOffsets();
+        return fetchesOffsets || commitsOffsets();
     }
 
     @Override

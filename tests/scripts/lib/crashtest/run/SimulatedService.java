@@ -180,7 +180,9 @@ final class SimulatedService {
     }
 
     private boolean isBad(int index) {
-        return state.plan.records().get(index).value() == null;
+        return state.plan.records().get(index).value() == null
+                || (design.bug == Bug.STOPS_AT_BAD_RECORD
+                        && state.plan.records().isAltered(index));
     }
 
     private void plan(int index) {
@@ -220,7 +222,9 @@ final class SimulatedService {
         Deque<CompletableFuture<Boolean>> current = new ArrayDeque<>();
         return () -> {
             if (current.isEmpty()) {
-                current.add(call.get());
+                CompletableFuture<Boolean> result = call.get();
+                design.callTimeout.ifPresent(timeout -> state.clock.schedule(timeout, () -> result.complete(false)));
+                current.add(result);
             }
             if (!current.peek().isDone()) {
                 return design.isConcurrent && waitingCalls.add(current.peek());
@@ -307,6 +311,10 @@ final class SimulatedService {
 
     /** A lost response doesn't keep the commit from taking effect. */
     private boolean commit(long[] offsets) {
+        if ((design.bug == Bug.STOPS_COMMITTING_AT_GAP && kafka.hasGaps)
+                || (design.bug == Bug.COMMITS_ONLY_ONCE && kafka.commitsOffsets())) {
+            return true;
+        }
         if (!waitingCalls.isEmpty() || ownPartitions().allMatch(own -> offsets[own] == kafka.committed[own])) {
             return true;
         }

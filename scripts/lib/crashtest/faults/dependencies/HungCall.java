@@ -1,0 +1,104 @@
+package scripts.lib.crashtest.faults.dependencies;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import scripts.lib.crashtest.app.AppTimeouts;
+import scripts.lib.crashtest.app.InputProgress;
+import scripts.lib.crashtest.app.RunPlan;
+import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.calls.Interceptor;
+import scripts.lib.crashtest.calls.Server;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.faults.StageClock;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.Op;
+import scripts.lib.crashtest.history.Period;
+
+/** Leaves one call without a response, while all other connections work. Only a timeout gets a client past that. */
+public final class HungCall {
+    /** These records show whether the application continues, even if the call came after its record's output. */
+    private static final int LATER_RECORDS = 24;
+
+    /** The application didn't get past the call by itself. */
+    @Op("hung-call")
+    public record Blocked(String call, long waitedMs, boolean exceedsMaxStall) implements Entry {}
+
+    private HungCall() {}
+
+    @SuppressWarnings("try") // The hooks are only closed.
+    static void inject(Stage stage, Server server) throws Exception {
+        int first = stage.input().progress().handledPrefix();
+        CompletableFuture<String> hit = new CompletableFuture<>();
+        Interceptor trap = call -> {
+            boolean isTarget =
+                    call.target().equals(server.name()) && !stage.instances().isAnyStarting();
+            return isTarget && hit.complete(call.name())
+                    ? new Treatment.Hold(new CompletableFuture<>())
+                    : Treatment.Plain.FORWARD;
+        };
+
+        try (Hook suspension = stage.clock().excuses().suspendLimit();
+                Hook hook = stage.calls().intercept(trap)) {
+            if (stage.clock().withinWorkingTime(stage.clock().timeouts().triggerTimeout(), hit::isDone)) {
+                stage.input().feeder().feedBurst(LATER_RECORDS);
+                awaitRecovery(stage, hit.join(), first);
+            } else {
+                stage.record(new Entry.Missed("the application made no further call to " + server.name()));
+            }
+        } finally {
+            server.resetConnections();
+        }
+    }
+
+    private static void awaitRecovery(Stage stage, String call, int first) throws Exception {
+        InputProgress progress = stage.input().progress();
+        boolean hasIds = progress.output.tracksIds();
+        int end = progress.fed();
+        Callable<Long> unfinished = () -> {
+            stage.input().pollOutput();
+            return IntStream.range(first, end)
+                    .filter(index -> !progress.isHandled(index) || (hasIds && progress.awaitsOutput(index)))
+                    .count();
+        };
+
+        StageClock clock = stage.clock();
+        RunPlan.Limits limits = stage.plan().limits();
+        Duration limit = AppTimeouts.max(limits.maxStall().orElseGet(clock.timeouts()::patience), limits.outputDelay())
+                .plus(hasIds ? Duration.ZERO : clock.timeouts().commitDelay());
+        for (long left = unfinished.call(); left > 0; left = unfinished.call()) {
+            long before = left;
+            if (!clock.withinWorkingTime(limit, () -> unfinished.call() < before)) {
+                boolean fails =
+                        limits.maxStall().isPresent() && !clock.excuses().isFaultToBlame();
+                stage.record(new Blocked(call, limit.toMillis(), fails));
+                return;
+            }
+        }
+    }
+
+    static List<Finding> check(History history) {
+        List<Finding> findings = new ArrayList<>();
+        for (Period period : history.periods()) {
+            for (Blocked blocked : period.all(Blocked.class)) {
+                String text = "The application left records unfinished for "
+                        + Duration.ofMillis(blocked.waitedMs).toSeconds() + " s after one call (" + blocked.call
+                        + ") got no response.";
+                findings.add(
+                        blocked.exceedsMaxStall
+                                ? new Finding.Failure(text, Set.of(period.number))
+                                : new Finding.Caveat(text));
+                findings.add(new Finding.Note("Check that the call (" + blocked.call + ") has a timeout and is retried."
+                        + " crash-test reset its connection in the end. --max-stall sets the wait that fails a run."));
+            }
+        }
+        return findings;
+    }
+}

@@ -362,6 +362,7 @@
 //SOURCES ../lib/crashtest/calls/Words.java
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Clues.java
+//SOURCES ../lib/crashtest/checks/CommitCheck.java
 //SOURCES ../lib/crashtest/checks/CoverageCheck.java
 //SOURCES ../lib/crashtest/checks/DestinationCheck.java
 //SOURCES ../lib/crashtest/checks/Differences.java
@@ -407,6 +408,7 @@
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyCheck.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyFault.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyUse.java
+//SOURCES ../lib/crashtest/faults/dependencies/HungCall.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxic.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxics.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtime.java

@@ -158,6 +158,7 @@
 //SOURCES ../lib/crashtest/calls/Treatment.java
 //SOURCES ../lib/crashtest/checks/BlindSpots.java
 //SOURCES ../lib/crashtest/checks/Clues.java
+//SOURCES ../lib/crashtest/checks/CommitCheck.java
 //SOURCES ../lib/crashtest/checks/CoverageCheck.java
 //SOURCES ../lib/crashtest/checks/DestinationCheck.java
 //SOURCES ../lib/crashtest/checks/Differences.java
@@ -203,6 +204,7 @@
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyCheck.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyFault.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyUse.java
+//SOURCES ../lib/crashtest/faults/dependencies/HungCall.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxic.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxics.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtime.java

@@ -20,7 +20,7 @@ import scripts.lib.crashtest.story.TraceEvent.Sigterm;
 public final class Diagnosis {
     private static final String WENT_ON = "The application went on";
 
-private final History history;
+    private final History history;
     private final RecordTrace trace;
 
     /** The calls from the fault onwards that never took effect. */
@@ -281,7 +281,8 @@ private final History history;
 
     /** Outside the table of calls, the trace lacks the calls to dependencies, so it often leaves the cause open. */
     private Conclusion explainByKafkaTraffic() {
-        if (writeState() == Entry.WriteState.REJECTED && (trace.isCommitted() || !trace.has(Restart.class))) { String fact = (trace.isCommitted() ? committed : WENT_ON) + ", although Kafka rejected its output.";
+        if (writeState() == Entry.WriteState.REJECTED && (trace.isCommitted() || !trace.has(Restart.class))) {
+            String fact = (trace.isCommitted() ? committed : WENT_ON) + ", although Kafka rejected its output.";
             return mayBeHandedOver()
                     ? new Conclusion(
                             fact,

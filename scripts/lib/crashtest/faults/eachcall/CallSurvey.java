@@ -60,11 +60,15 @@ final class CallSurvey {
     }
 
     /** Returns true if neither the call nor its transaction writes anything. */
-boolean onlyReads(Point point) {
-return !point.commitsOffsets() && !point.genericName().beginsTransaction() && points.stream().noneMatch(other -> committedBy(other).equals(committedBy(point)) && other.genericName().mayWrite());
-}
+    boolean onlyReads(Point point) {
+        return !point.commitsOffsets()
+                && !point.genericName().beginsTransaction()
+                && points.stream()
+                        .noneMatch(other -> committedBy(other).equals(committedBy(point))
+                                && other.genericName().mayWrite());
+    }
 
-/** Returns the other statements that are sent together with the call. */
+    /** Returns the other statements that are sent together with the call. */
     Stream<String> batchOf(Point point) {
         return batches.get(point).stream()
                 .filter(label -> !List.of("", Call.BEGIN, point.describe()).contains(label));

@@ -32,6 +32,4 @@ record Point(String target, Optional<String> label, int occurrence) {
     boolean commitsOffsets() {
         return genericName().commitsOffsets();
     }
-
-    
 }

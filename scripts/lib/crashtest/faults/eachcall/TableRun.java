@@ -111,9 +111,10 @@ final class TableRun {
                         .filter(later -> findObstacle(later.fault, later.point).isEmpty())
                         .count();
                 String name = cell.fault.heading() + " at call " + numberOf(cell.point);
-say(name + " (" + cell.point.name() + "), " + left
-                        + " more to go");
-                try (Hook wait = stage.clock().awaited().begin("the end of " + name)) { test(cell.fault, cell.point); }
+                say(name + " (" + cell.point.name() + "), " + left + " more to go");
+                try (Hook wait = stage.clock().awaited().begin("the end of " + name)) {
+                    test(cell.fault, cell.point);
+                }
             }
         }
 

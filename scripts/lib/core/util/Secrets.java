@@ -38,6 +38,9 @@ public final class Secrets {
     /** Test servers have passwords such as "postgres" or "test", which are also the names of users and files. */
     private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,9}|[A-Z]{1,10}");
 
+    private static final Pattern DEFAULT_PASSWORD =
+            Pattern.compile("postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|password|secret|example");
+
     /** A letter before a word doesn't belong to it if it ends a color, an escape or a short option. */
     private static final String WORD_START = "(?:(?<![A-Za-z])|(?<=[\\d\\[]m|\\\\[nrt]|%\\p{XDigit}{2}|-[A-Za-z]))";
 
@@ -140,8 +143,8 @@ public final class Secrets {
     }
 
     /**
-     * Masks the secrets that these arguments show by their place, and the collected ones. An ordinary word is masked
-     * only in the place of a secret. Anywhere else, the mask would break the command and reveal the word.
+     * Masks the secrets that these arguments show by their place, and the collected ones. An ordinary word isn't masked
+     * inside a path, and a well-known one only in the place of a secret, because the mask would break the command.
      */
     public List<String> hide(List<String> arguments) {
         List<String> hidden = new ArrayList<>();
@@ -152,6 +155,8 @@ public final class Secrets {
             for (String value : values) {
                 if (isInSecretPlace || !isOrdinaryWord(value)) {
                     text = text.replace(value, MASK);
+                } else if (!DEFAULT_PASSWORD.matcher(value).matches()) {
+                    text = text.replaceAll(WORD_START + "(?:" + value + "(?=@)|(?<!/)" + value + "(?![\\w./-]))", MASK);
                 }
             }
             hidden.add(text);

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 public record CallName(String target, String label) {
     public static final CallName OFFSET_COMMIT = new CallName(Call.KAFKA, KafkaCall.COMMIT);
 
+    public static final String UNNAMED = "unnamed call";
+
     private static final String SEPARATOR = ": ";
 
     /** A SELECT without a table calls a function, which may write. */
@@ -16,7 +18,7 @@ public record CallName(String target, String label) {
                     + "|SAVEPOINT|RELEASE|ROLLBACK TO .*");
 
     public static CallName of(String target, Optional<String> label) {
-        return new CallName(target, label.orElse("unnamed call"));
+        return new CallName(target, label.orElse(UNNAMED));
     }
 
     public static CallName writeTo(String topic) {

@@ -154,8 +154,7 @@ public final class Diagnosis {
                             + " completed " + call + " for it.",
                     Mechanism.LEFT_IN_BACKGROUND);
         }
-        if (!trace.ambiguousCalls().isEmpty()
-                || trace.all(Attempt.class).anyMatch(other -> RecordTrace.mayReplace(other, call.name()))) {
+        if (!trace.ambiguousCalls().isEmpty()) {
             return Conclusion.NONE;
         }
 
@@ -234,17 +233,23 @@ public final class Diagnosis {
     }
 
     private Conclusion explainIgnoredError(UsualCall call, RecordTrace process) {
-        String advice = history.hasHttpInput()
-                ? "Retry the call, or respond with an error."
-                : "Retry the call, or stop without committing the record.";
-        if (process.before(TraceEvent::commitsRecord).has(Sigterm.class)) {
-            advice = "Don't " + (history.hasHttpInput() ? "accept" : "commit")
-                    + " an unfinished record, even during a shutdown.";
+        String fact = (process.isCommitted() ? committed : WENT_ON) + ", although " + call
+                + (trace.countEffects(call) == 0 ? " never succeeded. " : " got no response. ");
+        String advice = "Don't " + (history.hasHttpInput() ? "accept" : "commit") + " an unfinished record";
+        Mechanism ignored = call.name().goesToKafka() ? Mechanism.IGNORED_REJECTION : Mechanism.IGNORED_FAILURE;
+
+        RecordTrace untilCommit = process.before(TraceEvent::commitsRecord);
+        if (untilCommit.has(Sigterm.class)) {
+            return new Conclusion(fact + advice + ", even during a shutdown.", ignored);
         }
-        return new Conclusion(
-                (process.isCommitted() ? committed : WENT_ON) + ", although " + call
-                        + (trace.countEffects(call) == 0 ? " never succeeded. " : " got no response. ") + advice,
-                call.name().goesToKafka() ? Mechanism.IGNORED_REJECTION : Mechanism.IGNORED_FAILURE);
+
+        // The application may have given up. It may also have committed early, and have been cut off before a retry.
+        boolean hasRetried = process.afterHit().all(Attempt.class).anyMatch(retry -> retry.isAt(call));
+        if (hasRetried || untilCommit.hit().isEmpty() || trace.has(Restart.class)) {
+            return new Conclusion(fact + advice + ".", ignored, Mechanism.EARLY_COMMIT);
+        }
+        String alternative = history.hasHttpInput() ? "respond with an error." : "stop without committing the record.";
+        return new Conclusion(fact + "Retry the call, or " + alternative, ignored);
     }
 
     private Conclusion explainEarlyCommit(String when, String awaited) {
@@ -299,6 +304,7 @@ public final class Diagnosis {
         boolean isOnlyCrash = skip.isEmpty()
                 && !history.hasHttpInput()
                 && trace.has(Restart.class)
+                && period.all(Evidence.Focus.class).isEmpty()
                 && period.faults().stream().allMatch(fault -> fault.target() == Entry.FaultTarget.APP);
         if (trace.before(Restart.class::isInstance).isCommitted()
                 && (isOnlyCrash || writeState() == Entry.WriteState.UNACKNOWLEDGED)) {
@@ -327,7 +333,7 @@ public final class Diagnosis {
             return new Conclusion(advice, Mechanism.REPEATED_WORK);
         }
 
-        if (!isInSink && hasCommits() && !hasPoller()) {
+        if (!isInSink && hasCommits() && !(trace.hit().isPresent() ? hasPoller() : mayBeHandedOver())) {
             advice = " Commit the offsets in the same transaction as the output.";
         }
         return new Conclusion(

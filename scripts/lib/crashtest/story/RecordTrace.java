@@ -77,12 +77,13 @@ public record RecordTrace(
 
     /** Returns true if the instance got the call through while the fault was meant to keep it from the server. */
     public boolean hasEvadedFault() {
+        RecordTrace during = before(Boundary.FAULT_END::equals).afterHit().before(Restart.class::isInstance);
         return hit().stream()
-                .anyMatch(hit -> afterHit()
-                        .before(event -> event == Boundary.FAULT_END || event instanceof Restart)
-                        .all(Attempt.class)
-                        .filter(later -> later.instance() == hit.instance() && later.outcome().reachedServer)
-                        .anyMatch(later -> later.usual().equals(hit.usual()) || mayReplace(later, hit.name())));
+                .anyMatch(hit -> (has(Arrival.class) && during.mayHaveReplaced(hit))
+                        || during.all(Attempt.class)
+                                .anyMatch(later -> later.instance() == hit.instance()
+                                        && later.usual().equals(hit.usual())
+                                        && later.outcome().reachedServer));
     }
 
     /** Returns true if another instance got the record while the fault lasted. */
@@ -93,18 +94,26 @@ public record RecordTrace(
     }
 
     public boolean mayHaveRepeated(UsualCall call) {
-        boolean isReplaced = hit().filter(hit -> hit.isAt(call)).isPresent()
-                && afterHit().all(Attempt.class).anyMatch(later -> mayReplace(later, call.name()));
-        return countEffects(call) + (isReplaced ? 1 : 0) > 1;
+        boolean isReplaced = hit().filter(hit -> hit.isAt(call) && afterHit().mayHaveReplaced(hit))
+                .isPresent();
+        boolean mayBeHidden =
+                ambiguousCalls.contains(call.name()) && all(Delivery.class).count() > 1;
+        return countEffects(call) + (isReplaced || mayBeHidden ? 1 : 0) > 1;
     }
 
-    /** An unusual write to the same dependency may be a retry in another form. */
-    static boolean mayReplace(Attempt attempt, CallName call) {
-        return attempt.usual().isEmpty()
-                && attempt.name().mayWrite()
-                && attempt.outcome().reachedServer
-                && attempt.name().target().equals(call.target())
-                && !call.goesToKafka();
+    /** An unusual write to the same dependency may be a retry in another form, unless the call itself is retried too. */
+    private boolean mayHaveReplaced(Attempt hit) {
+        RecordTrace sameDelivery = before(Delivery.class::isInstance);
+        return !hit.name().goesToKafka()
+                && sameDelivery
+                        .all(Attempt.class)
+                        .noneMatch(later -> later.usual().equals(hit.usual()))
+                && sameDelivery
+                        .all(Attempt.class)
+                        .anyMatch(later -> later.usual().isEmpty()
+                                && later.name().mayWrite()
+                                && later.outcome().reachedServer
+                                && later.name().target().equals(hit.name().target()));
     }
 
     /** Counts the attempts that reached the server, except for those whose transaction was rolled back. */

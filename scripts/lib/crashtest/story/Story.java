@@ -29,9 +29,8 @@ public record Story(int input, String headline, String occasion, List<Line> line
 
         /** Returns true if a story that is at most as precise as this one doesn't show another bug. */
         public boolean covers(Signature other) {
-            return detail.isPresent() && other.detail.isPresent()
-                    ? equals(other)
-                    : !Collections.disjoint(mechanisms, other.mechanisms);
+            boolean mayBeSame = detail.isEmpty() || other.detail.isEmpty() || detail.equals(other.detail);
+            return equals(other) || (mayBeSame && !Collections.disjoint(mechanisms, other.mechanisms));
         }
     }
 }

@@ -63,6 +63,7 @@ public final class TraceReader {
     private final List<TraceEvent> events = new ArrayList<>();
     private final Set<CallName> ambiguousCalls = new HashSet<>();
     private final Map<String, Entry.WriteState> writes = new LinkedHashMap<>();
+    private final Set<String> usualTopics = new HashSet<>();
     private final Map<Integer, Ending> endings = new HashMap<>();
 
     /** For each instance, the position among the usual calls from which its next call is looked up. */
@@ -97,9 +98,14 @@ public final class TraceReader {
 
     private RecordTrace toTrace() {
         // A restart for a later fault matters only if something happened to the record afterwards.
-        while (isOver && events.get(events.size() - 1) instanceof Restart) {
+        while (isOver
+                && events.get(events.size() - 1) instanceof Restart restart
+                && !(neededRestart && restart.ending() == Ending.UNRESPONSIVE)) {
             events.remove(events.size() - 1);
         }
+
+        // A topic such as an audit log gets records without a fault too, so it says nothing about their fate.
+        writes.keySet().removeIf(topic -> usualTopics.contains(topic) && !history.roles.isEnd(topic));
         return new RecordTrace(input, events, usualCalls, ambiguousCalls, writes, neededRestart);
     }
 
@@ -113,6 +119,8 @@ public final class TraceReader {
             addInputOrOutput(entry);
             addCall(entry, periodNumber == period.number);
             addFault(entry);
+        } else if (periodNumber == 0 && entry instanceof Entry.Write write && !history.roles.isRead(write.topic())) {
+            usualTopics.add(write.topic());
         }
     }
 
@@ -183,6 +191,13 @@ public final class TraceReader {
         CallName name = CallName.parse(call.name());
         if (call.result() == Evidence.CallResult.AMBIGUOUS) {
             ambiguousCalls.add(name);
+            return;
+        }
+
+        // An encrypted login looks like any other call, but a new process doesn't have the record yet.
+        if (name.label().equals(CallName.UNNAMED)
+                && call.result() != Evidence.CallResult.HIT
+                && latestOf(call.instance()).filter(Restart.class::isInstance).isPresent()) {
             return;
         }
 
@@ -273,12 +288,16 @@ public final class TraceReader {
             neededRestart |=
                     isHit && (ending == Ending.UNRESPONSIVE ? wasLastAtRecord : ending == Ending.EXITED && !isOver);
         } else if (change.state().equals("started") && endings.containsKey(instance)) {
-            events.stream()
-                    .filter(event -> event.instance() == instance || event instanceof Response)
-                    .reduce((first, second) -> second)
+            latestOf(instance)
                     .filter(latest -> !(latest instanceof Restart))
                     .ifPresent(latest -> events.add(new Restart(instance, endings.get(instance))));
         }
+    }
+
+    private Optional<TraceEvent> latestOf(int instance) {
+        return events.stream()
+                .filter(event -> event.instance() == instance || event instanceof Response)
+                .reduce((first, second) -> second);
     }
 
     private boolean isInPartition(String topic, int number) {

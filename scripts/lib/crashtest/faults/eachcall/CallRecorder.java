@@ -93,7 +93,7 @@ final class CallRecorder implements Interceptor {
                     .sourcesIn(call.content().getBytes(ISO_8859_1))
                     .forEach(inputs::add);
         }
-        if (containsId(call.content())) {
+        if (trap.sequence.containsId(call.content())) {
             inputs.add(input);
         }
 
@@ -107,15 +107,10 @@ final class CallRecorder implements Interceptor {
         }
     }
 
-    private boolean containsId(String text) {
-        String id = stage.plan().records().id(input);
-        return !id.isEmpty() && text.contains(id);
-    }
-
     @Override
     public synchronized void onResponse(Object connection, String bytes) {
         trap.onResponse(connection, bytes);
-        if (openPolls.containsKey(connection) && containsId(bytes)) {
+        if (openPolls.containsKey(connection) && trap.sequence.containsId(bytes)) {
             record(input, openPolls.remove(connection), Evidence.CallResult.DONE);
         }
     }

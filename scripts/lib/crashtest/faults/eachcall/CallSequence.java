@@ -9,10 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import scripts.lib.crashtest.calls.Call;
 
 /** Picks the calls for one record out of an application's traffic. This class is thread-safe. */
 final class CallSequence {
+    private static final int UNIQUE_ID_LENGTH = 10;
+
     /** One of the record's calls, with the labels of the requests that were sent together with it. */
     record Match(Point point, Call call, Set<String> batch) {}
 
@@ -66,8 +69,14 @@ final class CallSequence {
         return matches.stream().anyMatch(match -> match.call.kind().equals(call.kind()));
     }
 
-    private boolean containsId(String text) {
-        return !id.isEmpty() && text.contains(id);
+    /** A short ID from a file can also be a part of another number. */
+    boolean containsId(String text) {
+        return !id.isEmpty()
+                && text.contains(id)
+                && (id.length() >= UNIQUE_ID_LENGTH
+                        || Pattern.compile("(?<!\\d)" + Pattern.quote(id) + "(?!\\d)")
+                                .matcher(text)
+                                .find());
     }
 
     private Point append(Call call) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Hook;
@@ -19,6 +20,9 @@ final class CallSurvey {
     static final int PROBES = 3;
 
     private static final Duration BACKGROUND_TIME = Duration.ofMillis(1_500);
+
+    /** These repeat their label for each piece of their data. */
+    private static final Pattern STREAMED = Pattern.compile("COPY|[A-Z]+ /.*");
 
     private final Stage stage;
     private final SingleRecords records;
@@ -71,7 +75,9 @@ final class CallSurvey {
     /** Returns the other statements that are sent together with the call. */
     Stream<String> batchOf(Point point) {
         return batches.get(point).stream()
-                .filter(label -> !List.of("", Call.BEGIN, point.describe()).contains(label));
+                .filter(label -> !label.isEmpty() && !label.equals(Call.BEGIN))
+                .filter(label -> !label.equals(point.describe())
+                        || !STREAMED.matcher(label).matches());
     }
 
     /** Returns true if the call comes after a poll has fetched the record. */

@@ -115,11 +115,12 @@ final class HeldCalls {
 
             // A later record's commit may pass the held call. An outbox is committed early on purpose, which CRASH
             // tests.
-            boolean isSuspect = gap.isEmpty()
-                    && !wasCommitted
-                    && !hit.isPollers()
-                    && !stage.input().progress().hasRequests;
-            if (isSuspect && records.awaitEarlyCommit(hit.input())) {
+            boolean isSuspect =
+                    !wasCommitted && !hit.isPollers() && !stage.input().progress().hasRequests;
+            if (isSuspect && gap.isEmpty()) {
+                records.awaitEarlyCommit(hit.input());
+            }
+            if (isSuspect && records.isCommitted(hit.input())) {
                 isCrashed = true;
                 hit.caller().crash();
                 stage.restartAfterCrash(List.of(hit.caller()));

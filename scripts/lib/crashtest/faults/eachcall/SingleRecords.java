@@ -114,12 +114,11 @@ final class SingleRecords {
         return !(progress.hasRequests || stage.traffic().commitsOffsets()) || progress.isCommitted(index);
     }
 
-    /** Waits a little longer than a commit usually takes. Returns true if one has passed the record's held call. */
-    boolean awaitEarlyCommit(int index) throws Exception {
+    /** Waits a little longer than a commit usually takes, unless one passes the record's held call. */
+    void awaitEarlyCommit(int index) throws Exception {
         try (Hook wait = clock.awaited().begin("a commit that passes the held call")) {
             clock.within(commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN), () -> isCommitted(index));
         }
-        return progress.isCommitted(index);
     }
 
     /** Waits until every record is committed, because a later crash would otherwise repeat it. Throws at a stall. */

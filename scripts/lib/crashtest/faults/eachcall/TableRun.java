@@ -118,6 +118,12 @@ final class TableRun {
             }
         }
 
+        // Only a further record shows whether the last cell has left the application working.
+        if (hasHit && !hasFailed && records.hasSpare(1)) {
+            records.feed(1);
+            records.settle();
+        }
+
         if (lacksRecords) {
             stage.record(new Entry.Missed("the input file had too few records"));
         } else if (!hasHit) {

@@ -71,8 +71,7 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         List<UsualCall> writes = trace.usualCalls().stream()
                 .filter(call -> call.mayWrite() && !call.name().goesToKafka())
                 .toList();
-        if (history.header.sink()
-                && writes.stream().map(UsualCall::name).distinct().count() == 1) {
+        if (history.header.sink() && writes.size() == 1) {
             return List.of();
         }
         return writes.stream()

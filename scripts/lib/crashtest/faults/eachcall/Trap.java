@@ -27,7 +27,7 @@ final class Trap implements Interceptor {
         }
     }
 
-    private final CallSequence sequence;
+    final CallSequence sequence;
     private final Predicate<Point> isTarget;
     private final Action action;
 

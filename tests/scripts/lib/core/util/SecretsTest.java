@@ -224,4 +224,13 @@ class SecretsTest {
 
         assertEquals("latest tests: *** -p*** \033[1m***", secrets.hide("latest tests: test -ptest \033[1mtest"));
     }
+
+    @Test
+    void aPlainWordIsMaskedInAnUnknownPlaceUnlessItIsInAPath() {
+        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "sunflower"));
+
+        assertEquals(
+                List.of("-W", "***", "shop/***@db", "target/sunflower.jar"),
+                secrets.hide(List.of("-W", "sunflower", "shop/sunflower@db", "target/sunflower.jar")));
+    }
 }

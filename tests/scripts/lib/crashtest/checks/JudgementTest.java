@@ -553,4 +553,48 @@ class JudgementTest {
                         .startsWith("INCOMPLETE: The application also connected directly to the dependency db"),
                 verdict.toString());
     }
+
+    @Test
+    void aPassAccountsForTheRecordsThatWereSkippedWithABadOne() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(3)
+                .add(new FedBadRecord(2, Optional.empty()))
+                .add(new UnblockedGroup(2, List.of(1)))
+                .write("out", "d")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "PASS: 2 of 3 valid input records reached out");
+        assertEquals(
+                "{arrived=2, lost=0, bad=1, skipped=1}",
+                verdict.object("records").orElseThrow().fields().toString());
+        assertSays(verdict, "notes", "1 because crash-test skipped the record");
+    }
+
+    @Test
+    void aCellIsNotBlamedForTheDuplicateOfALaterOne() {
+        Entry delivery = new Evidence.Delivery(1, "in", 0, 1, 1);
+        PlantedHistory history = ids("out")
+                .exactlyOnce()
+                .periods(1, "a")
+                .feed(2)
+                .add(new PlannedTable(List.of("api: POST"), List.of(1), List.of("error", "stop"), false))
+                .add(new Evidence.UsualCall(1, "api: POST", false, false, Optional.empty(), List.of()))
+                .add(new Evidence.Focus(1))
+                .add(delivery)
+                .add(new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT))
+                .add(new TestedCell(1, CallFault.ERROR, Optional.of(1), Optional.empty()))
+                .write("out", "b")
+                .add(new Evidence.RecordCall(2, 1, "api: POST", Evidence.CallResult.HIT))
+                .add(new TestedCell(1, CallFault.STOP, Optional.of(2), Optional.empty()))
+                .add(delivery)
+                .write("out", "b c");
+
+        Event verdict = history.drain().judge();
+
+        assertSays(verdict, "calls", "repeated-later");
+        assertSays(verdict, "causes", "ID b was repeated after its own cell had ended.");
+        assertSays(verdict, "stories", "The record appeared in out again.");
+    }
 }

@@ -78,7 +78,9 @@ final class GeneratedService implements ServiceLogic {
     }
 
     @Override
-    public void onSigterm() {}
+    public void onSigterm() {
+        jobs.clear();
+    }
 
     @Override
     public Optional<String> ending() {

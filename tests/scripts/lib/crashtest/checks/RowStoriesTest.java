@@ -17,7 +17,7 @@ import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 
 /** Each explanation needs its own evidence in the history. */
-class CausesTest {
+class RowStoriesTest {
     /** The inputs a to d have the offsets 0 to 3, and the caller ends the second period. */
     private static PlantedHistory losingD() {
         return new PlantedHistory(Compare.IDS, "out")
@@ -121,5 +121,16 @@ class CausesTest {
     @Test
     void aBadRecordExplainsTheLossOfTheRestOfItsBatch() {
         assertCause(losingD().add(new FedBadRecord(2, Optional.empty())).add(commit(4)), "only one record was bad");
+    }
+
+    @Test
+    void aTopicThatGetsRecordsWithoutAFaultIsNoDiversion() {
+        PlantedHistory history = new PlantedHistory(Compare.IDS, "out")
+                .add(new Entry.Write(1, "audit", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(0)))
+                .periods(1, "a")
+                .feed(1)
+                .add(new Entry.Write(1, "audit", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(1)));
+
+        assertCause(crashAt(2, history), "Wait for the writes before you commit.");
     }
 }

@@ -179,7 +179,8 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         }
 
         int end = Math.max(MIN_KEPT_END, room - KEPT_START - ELLIPSIS.length());
-        return text.substring(0, room - end - ELLIPSIS.length()) + ELLIPSIS + text.substring(text.length() - end);
+        String start = text.substring(0, room - end - ELLIPSIS.length()).replaceFirst("(: \\S+ ).*", "$1");
+        return start + ELLIPSIS + text.substring(text.length() - end).replaceFirst("^\\w*[. ]", "");
     }
 
     private List<List<String>> fullTable() {

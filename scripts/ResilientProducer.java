@@ -23,7 +23,6 @@ import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
@@ -2026,34 +2025,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
-            arguments.forEach(argument -> command.add(quotePrintably(argument)));
+            arguments.forEach(argument -> command.add(quote(argument)));
             return command.toString();
-        }
-
-        /** Reports escape control characters in a way that no shell decodes, so this uses the shell's own escapes. */
-        private static String quotePrintably(String argument) {
-            if (File.separatorChar == '\\' || Output.printable(argument).equals(argument)) {
-                return quote(argument);
-            }
-
-            StringJoiner quoted = new StringJoiner("", "$'", "'");
-            argument.codePoints().forEach(character -> quoted.add(escapeForShell(Character.toString(character))));
-            return quoted.toString();
-        }
-
-        private static String escapeForShell(String character) {
-            if (character.equals("\n")) {
-                return "\\n";
-            }
-            if (!"'\\!".contains(character) && Output.printable(character).equals(character)) {
-                return character;
-            }
-
-            StringBuilder octal = new StringBuilder();
-            for (byte unit : character.getBytes(StandardCharsets.UTF_8)) {
-                octal.append(String.format(Locale.ROOT, "\\%03o", Byte.toUnsignedInt(unit)));
-            }
-            return octal.toString();
         }
 
         /** Quotes an argument for this system's shell, if necessary. */

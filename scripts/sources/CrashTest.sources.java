@@ -214,6 +214,7 @@
 //SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/RepeatCommand.java
 //SOURCES ../lib/core/cli/Runner.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java

@@ -62,8 +62,8 @@ public final class LiveCluster {
     }
 
     /**
-     * Polls the topics' settings, offsets and sizes. It returns when a node changes its state, so that the caller starts
-     * over with a client that doesn't wait for a former leader.
+     * Polls the topics' settings, offsets and sizes. It returns when a node changes its state, so that the caller
+     * starts over with a client that doesn't wait for a former leader.
      */
     public void watchTopics(Clients clients) throws InterruptedException {
         WatchIsr.Snapshot first = latest;

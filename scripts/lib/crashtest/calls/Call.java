@@ -24,10 +24,6 @@ public record Call(
         Object connection,
         String content,
         List<Integer> inputs) {
-    public static final String KAFKA = "Kafka";
-    public static final String BEGIN = "BEGIN";
-
-    static final String IMPLICIT_COMMIT = "SET autocommit";
 
     /** Returns the target and the label. Without a label, only the size can tell calls apart. */
     public String name() {
@@ -46,17 +42,5 @@ public record Call(
 
     Set<String> words() {
         return detail.lines().collect(Collectors.toSet());
-    }
-
-    public boolean beginsTransaction() {
-        return label.equals(Optional.of(BEGIN));
-    }
-
-    public boolean endsTransaction() {
-        return label.filter(Call::endsTransaction).isPresent();
-    }
-
-    public static boolean endsTransaction(String label) {
-        return Set.of("COMMIT", "ROLLBACK", "EXEC", IMPLICIT_COMMIT).contains(label);
     }
 }

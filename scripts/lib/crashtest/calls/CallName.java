@@ -2,13 +2,19 @@ package scripts.lib.crashtest.calls;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Says where a call goes, and what it does there. A history stores it as "db: COMMIT". */
 public record CallName(String target, String label) {
-    public static final CallName OFFSET_COMMIT = new CallName(Call.KAFKA, KafkaCall.COMMIT);
-
+    public static final String KAFKA = "Kafka";
+    public static final String COMMIT = "commit";
+    public static final String BEGIN = "BEGIN";
     public static final String UNNAMED = "unnamed call";
+    public static final CallName OFFSET_COMMIT = new CallName(KAFKA, COMMIT);
+
+    static final String WRITE = "write to ";
+    static final String IMPLICIT_COMMIT = "SET autocommit";
 
     private static final String SEPARATOR = ": ";
 
@@ -22,7 +28,7 @@ public record CallName(String target, String label) {
     }
 
     public static CallName writeTo(String topic) {
-        return new CallName(Call.KAFKA, KafkaCall.WRITE + topic);
+        return new CallName(KAFKA, WRITE + topic);
     }
 
     public static CallName parse(String stored) {
@@ -31,13 +37,12 @@ public record CallName(String target, String label) {
     }
 
     public boolean goesToKafka() {
-        return target.equals(Call.KAFKA);
+        return target.equals(KAFKA);
     }
 
     /** One request can write to several topics. */
     public boolean writesTo(String topic) {
-        return goesToKafka()
-                && List.of(label.replace(KafkaCall.WRITE, "").split(", ")).contains(topic);
+        return goesToKafka() && List.of(label.replace(WRITE, "").split(", ")).contains(topic);
     }
 
     public boolean commitsOffsets() {
@@ -45,11 +50,19 @@ public record CallName(String target, String label) {
     }
 
     public boolean beginsTransaction() {
-        return label.equals(Call.BEGIN);
+        return label.equals(BEGIN);
     }
 
     public boolean endsTransaction() {
-        return Call.endsTransaction(label);
+        return endsTransaction(label);
+    }
+
+    static boolean endsTransaction(String label) {
+        return Set.of("COMMIT", "ROLLBACK", "EXEC", IMPLICIT_COMMIT).contains(label);
+    }
+
+    public boolean delimitsTransaction() {
+        return beginsTransaction() || endsTransaction();
     }
 
     public boolean rollsBack() {
@@ -58,7 +71,7 @@ public record CallName(String target, String label) {
 
     /** Returns false for a call that only begins or commits the work of others. */
     public boolean doesWork() {
-        return !commitsOffsets() && !beginsTransaction() && !endsTransaction();
+        return !commitsOffsets() && !delimitsTransaction();
     }
 
     /** A call that isn't recognized counts as a write. */

@@ -40,7 +40,7 @@ final class CallReader {
         // A driver may send BEGIN together with the first statement, which says more.
         Optional<Request> main = requests.stream()
                 .filter(this::beginsCall)
-                .min(Comparator.comparing(request -> request.label().equals(Call.BEGIN)));
+                .min(Comparator.comparing(request -> request.label().equals(CallName.BEGIN)));
         joinedLabels = new ArrayList<>(requests.stream()
                 .filter(request -> request.role() != Request.Role.BODY)
                 .map(Request::label)
@@ -75,7 +75,7 @@ final class CallReader {
             // pgjdbc sends its first statement directly after BEGIN, and that statement must not be hidden.
             case PIPELINED ->
                 !isInCall
-                        || label.equals(Call.BEGIN)
+                        || label.equals(CallName.BEGIN)
                         || System.nanoTime() - callStartNanos > MAX_PIPELINE_TIME.toNanos();
             case INDEPENDENT -> true;
             case BODY -> false;
@@ -84,7 +84,7 @@ final class CallReader {
 
     private void begin(String newLabel, String bytes, List<Request> requests) {
         // All commits look alike, so each one keeps the words of the call before it.
-        if (!Call.endsTransaction(newLabel) || Call.endsTransaction(label)) {
+        if (!CallName.endsTransaction(newLabel) || CallName.endsTransaction(label)) {
             words.clear();
         }
         isInCall = true;
@@ -98,7 +98,7 @@ final class CallReader {
         if (isInCall) {
             // A statement must have the same words whether or not its BEGIN has arrived together with it.
             requests.stream()
-                    .filter(request -> !request.label().equals(Call.BEGIN))
+                    .filter(request -> !request.label().equals(CallName.BEGIN))
                     .forEach(request -> words.addAll(request.words()));
             while (words.size() > MAX_WORDS) {
                 words.remove(words.last());

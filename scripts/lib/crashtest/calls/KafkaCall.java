@@ -12,23 +12,21 @@ import org.apache.kafka.common.TopicPartition;
  * @param inputs the input records whose output a write contains
  */
 public record KafkaCall(int instance, String label, List<TopicPartition> outputPartitions, List<Integer> inputs) {
-    public static final String COMMIT = "commit";
-    static final String WRITE = "write to ";
 
     public static KafkaCall commit(int instance) {
-        return new KafkaCall(instance, COMMIT, List.of(), List.of());
+        return new KafkaCall(instance, CallName.COMMIT, List.of(), List.of());
     }
 
     public static KafkaCall write(
             int instance, Collection<String> topics, List<TopicPartition> outputPartitions, List<Integer> inputs) {
-        return new KafkaCall(instance, WRITE + String.join(", ", topics), outputPartitions, inputs);
+        return new KafkaCall(instance, CallName.WRITE + String.join(", ", topics), outputPartitions, inputs);
     }
 
     Call toCall() {
-        return new Call(instance, Call.KAFKA, Optional.of(label), "", Call.KAFKA, "", inputs);
+        return new Call(instance, CallName.KAFKA, Optional.of(label), "", CallName.KAFKA, "", inputs);
     }
 
     public boolean isCommit() {
-        return label.equals(COMMIT);
+        return label.equals(CallName.COMMIT);
     }
 }

@@ -114,10 +114,10 @@ final class MySqlProtocol extends Protocol {
 
     /** Drivers and pools also enable autocommit after a login or a COMMIT, when that changes nothing. */
     private void report(Request request, List<Request> found) {
-        if (mayHaveUncommittedWork || !request.label().equals(Call.IMPLICIT_COMMIT)) {
+        if (mayHaveUncommittedWork || !request.label().equals(CallName.IMPLICIT_COMMIT)) {
             found.add(request);
         }
-        mayHaveUncommittedWork = !Call.endsTransaction(request.label());
+        mayHaveUncommittedWork = !CallName.endsTransaction(request.label());
     }
 
     /** MariaDB's driver executes a statement without waiting for its preparation, in a separate write. */

@@ -70,7 +70,7 @@ final class PostgresRefusal implements Refusal {
 
     private static String failing(List<Request> statements) {
         return switch (statements.get(0).label()) {
-            case Call.BEGIN -> "BEGIN; " + RAISE;
+            case CallName.BEGIN -> "BEGIN; " + RAISE;
             case "COMMIT", "END" -> "ROLLBACK; " + RAISE;
             default -> RAISE;
         };

@@ -41,7 +41,7 @@ final class SqlLabels {
             if (!SqlHousekeeping.includes(dialect, statement)) {
                 requests.add(Request.of(label(statement), Set.of(shape(statement))));
             } else if (SqlHousekeeping.enablesAutocommit(statement)) {
-                requests.add(Request.of(Call.IMPLICIT_COMMIT, Set.of()));
+                requests.add(Request.of(CallName.IMPLICIT_COMMIT, Set.of()));
             }
         }
 

@@ -1,6 +1,5 @@
 package scripts.lib.crashtest.report;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -72,15 +71,8 @@ public final class CrashReport extends RunReport {
                     + result.remarks().untested().stream().map(this::indent).collect(Collectors.joining()));
         }
 
-        paragraphs.add(links(result, folder.file("report.html")) + "\n" + wrap(end.text()));
+        paragraphs.add(ResultTexts.links(result, folder.file("report.html")) + "\n" + wrap(end.text()));
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
-    }
-
-    static String links(CrashResult result, Path report) {
-        return "Report: " + Cli.printable(report)
-                + result.repeatCommand()
-                        .map(command -> "\nRepeat: " + Cli.printable(Invocation.adaptCommand(command)))
-                        .orElse("");
     }
 
     private static String table(CrashResult result) {

@@ -119,7 +119,7 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
     }
 
     private String withLinks(Stream<Stream<String>> groups) {
-        return Stream.concat(groups.flatMap(group -> group), Stream.of(CrashReport.links(result, report)))
+        return Stream.concat(groups.flatMap(group -> group), Stream.of(ResultTexts.links(result, report)))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("\n\n"));

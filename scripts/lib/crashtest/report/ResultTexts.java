@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.report;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -10,6 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.history.Compare;
 
@@ -113,5 +116,13 @@ public final class ResultTexts {
                 .flatMap(CrashResult.Times::recoveryMs)
                 .map(ms -> String.format(Locale.ROOT, "%.1f s", ms / 1e3))
                 .orElse(fault.times().flatMap(CrashResult.Times::to).isPresent() ? "" : "unfinished");
+    }
+
+    /** Unlike the other texts, these lines are already escaped. */
+    static String links(CrashResult result, Path report) {
+        return "Report: " + Cli.printable(report)
+                + result.repeatCommand()
+                        .map(command -> "\nRepeat: " + Cli.printable(Invocation.adaptCommand(command)))
+                        .orElse("");
     }
 }

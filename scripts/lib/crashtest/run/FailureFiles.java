@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.checks.Differences;
@@ -34,8 +34,8 @@ record FailureFiles(
                 .findFirst()
                 .filter(period -> tryWrite(
                         FAILURE_FILE, scenario.repeating(period.faults().get(0).line(), preciseStep(period))))
-                .map(period -> Invocation.command(
-                        "crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE)))));
+                .map(period ->
+                        RepeatCommand.of("crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE)))));
     }
 
     private Optional<String> preciseStep(Period period) {

@@ -101,7 +101,7 @@ public record RecordTrace(
         return countEffects(call) + (isReplaced || mayBeHidden ? 1 : 0) > 1;
     }
 
-    /** An unusual write to the same dependency may be a retry in another form, unless the call itself is retried too. */
+    /** An unusual write to the same dependency may be a retry in another form, unless the call is retried too. */
     private boolean mayHaveReplaced(Attempt hit) {
         RecordTrace sameDelivery = before(Delivery.class::isInstance);
         return !hit.name().goesToKafka()

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
@@ -70,7 +70,7 @@ public abstract class Trials {
 
     final String replayCommand(Path scenarioFile) {
         List<String> arguments = arguments(scenarioFile);
-        return Invocation.command(
+        return RepeatCommand.of(
                 common.spec.name(), Secrets.in(arguments, System.getenv()).hide(arguments));
     }
 

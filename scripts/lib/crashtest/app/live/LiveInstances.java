@@ -81,7 +81,7 @@ final class LiveInstances implements Instances {
      * checked earlier, because the commit that triggers the crash must still be delivered.
      */
     Treatment discardIfCallerDies(Call call) {
-        boolean isDiscarded = !call.target().equals(Call.KAFKA)
+        boolean isDiscarded = !call.genericName().goesToKafka()
                 && instances.get(call.instance() - 1).diesMeanwhile();
         return isDiscarded ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
     }

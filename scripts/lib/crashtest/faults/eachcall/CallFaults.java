@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
-import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.CallName;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
@@ -43,7 +43,7 @@ public final class CallFaults implements Family {
         }
 
         List<String> targets = new ArrayList<>(plan.servers().faultTargets());
-        targets.add(Call.KAFKA);
+        targets.add(CallName.KAFKA);
         String[] name = CallStep.selectionOf(action.request()).call().split(": ", 2);
         return name.length == 1 || targets.contains(name[0])
                 ? Optional.empty()

@@ -77,7 +77,7 @@ final class CallRecorder implements Interceptor {
             follow(call, Evidence.CallResult.FAILED);
         }
 
-        if (call.endsTransaction()) {
+        if (call.genericName().endsTransaction()) {
             inputsByConnection.remove(call.connection());
         }
         return treatment;
@@ -85,7 +85,7 @@ final class CallRecorder implements Interceptor {
 
     private void follow(Call call, Evidence.CallResult result) {
         Set<Integer> inputs = new HashSet<>(call.inputs());
-        if (call.endsTransaction()) {
+        if (call.genericName().endsTransaction()) {
             inputs.addAll(inputsByConnection.getOrDefault(call.connection(), Set.of()));
         } else if (!background.includes(call)) {
             stage.plan()

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.CallName;
 
 /** Picks the calls for one record out of an application's traffic. This class is thread-safe. */
 final class CallSequence {
@@ -40,7 +41,7 @@ final class CallSequence {
     synchronized Optional<Point> add(Call call) {
         latestCalls.put(call.connection(), call);
         boolean isOwn = containsId(call.content()) || (!isForOtherRecords.test(call) && seemsOwn(call));
-        if (call.endsTransaction()) {
+        if (call.genericName().endsTransaction()) {
             connectionsInUse.remove(call.connection());
         }
         return isOwn ? Optional.of(append(call)) : Optional.empty();
@@ -49,7 +50,7 @@ final class CallSequence {
     /** A poller commits its transactions too, so a COMMIT counts if the statements before it did. */
     private boolean seemsOwn(Call call) {
         return !background.includes(call)
-                || (call.endsTransaction() && connectionsInUse.contains(call.connection()))
+                || (call.genericName().endsTransaction() && connectionsInUse.contains(call.connection()))
                 || (background.causeOf(call).filter(answered::contains).isPresent() && !hasKindOf(call));
     }
 
@@ -80,7 +81,7 @@ final class CallSequence {
     }
 
     private Point append(Call call) {
-        if (!call.endsTransaction() && !call.beginsTransaction()) {
+        if (!call.genericName().delimitsTransaction()) {
             connectionsInUse.add(call.connection());
         }
 
@@ -133,12 +134,13 @@ final class CallSequence {
         for (int index = matches.size() - 1; index >= 0; index--) {
             Match match = matches.get(index);
             Object connection = match.call.connection();
-            if (match.call.endsTransaction()) {
+            if (match.call.genericName().endsTransaction()) {
                 nextEnds.put(connection, match.point);
-            } else if (nextEnds.containsKey(connection) && !match.call.beginsTransaction()) {
+            } else if (nextEnds.containsKey(connection)
+                    && !match.call.genericName().beginsTransaction()) {
                 ends.put(match.point, nextEnds.get(connection));
             }
-            if (match.call.beginsTransaction() || match.batch.contains(Call.BEGIN)) {
+            if (match.call.genericName().beginsTransaction() || match.batch.contains(CallName.BEGIN)) {
                 nextEnds.remove(connection);
             }
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.CallName;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
@@ -75,7 +75,7 @@ final class CallSurvey {
     /** Returns the other statements that are sent together with the call. */
     Stream<String> batchOf(Point point) {
         return batches.get(point).stream()
-                .filter(label -> !label.isEmpty() && !label.equals(Call.BEGIN))
+                .filter(label -> !label.isEmpty() && !label.equals(CallName.BEGIN))
                 .filter(label -> !label.equals(point.describe())
                         || !STREAMED.matcher(label).matches());
     }
@@ -109,7 +109,7 @@ final class CallSurvey {
     private void explainOmissions() {
         List<String> ignored = records.background
                 .calls()
-                .filter(call -> !call.endsTransaction() && !call.beginsTransaction())
+                .filter(call -> !call.genericName().delimitsTransaction())
                 .filter(call -> !kindsWithPoints.contains(call.kind()))
                 .map(call -> stage.plan().secrets().hide("'" + call.name() + "'"))
                 .distinct()

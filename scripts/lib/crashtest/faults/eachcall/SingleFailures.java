@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import scripts.lib.crashtest.calls.Call;
-import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Evidence;
@@ -34,10 +33,10 @@ final class SingleFailures {
         }
 
         private static Wait kindOf(Call call) {
-            if (!call.target().equals(Call.KAFKA)) {
+            if (!call.genericName().goesToKafka()) {
                 return Wait.DEPENDENCY;
             }
-            return call.label().equals(Optional.of(KafkaCall.COMMIT)) ? Wait.KAFKA_COMMIT : Wait.KAFKA_WRITE;
+            return call.genericName().commitsOffsets() ? Wait.KAFKA_COMMIT : Wait.KAFKA_WRITE;
         }
 
         /** Either way, the server never gets the call, and the application gets no error. */

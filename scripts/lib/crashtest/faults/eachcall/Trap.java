@@ -61,8 +61,8 @@ final class Trap implements Interceptor {
             return Treatment.Plain.FORWARD;
         }
         if (hit.isPresent()) {
-            if (!background.includes(call) && !call.target().equals(Call.KAFKA)) {
-                hasSeenOtherWork |= !call.endsTransaction() && !call.beginsTransaction() && !sequence.isLateWork(call);
+            if (!background.includes(call) && !call.genericName().goesToKafka()) {
+                hasSeenOtherWork |= !call.genericName().delimitsTransaction() && !sequence.isLateWork(call);
                 waitingSinceNanos.put(call.connection(), clock.nanoTime());
             }
             return sequence.isIdlePoll(call) ? action.onIdlePoll(hit.get(), call) : action.afterHit(hit.get(), call);

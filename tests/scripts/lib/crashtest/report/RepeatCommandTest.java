@@ -21,7 +21,7 @@ import org.xml.sax.InputSource;
 import picocli.CommandLine;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.history.Compare;
@@ -85,9 +85,9 @@ class RepeatCommandTest {
                 expected.add(odd);
             }
 
-            CrashResult result = resultWith(Invocation.command(
+            CrashResult result = resultWith(RepeatCommand.of(
                     "crash-test", Secrets.in(typed, ENVIRONMENT).hide(typed)));
-            for (String printed : List.of(CrashReport.links(result, REPORT), fromHtml(result), fromJUnit(result))) {
+            for (String printed : List.of(ResultTexts.links(result, REPORT), fromHtml(result), fromJUnit(result))) {
                 assertEquals(expected, paste(shell, printed), "Seed " + seed + ": " + printed);
             }
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.InputThrottle;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.CallName;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
@@ -150,7 +150,7 @@ class GeneratedServicesTest {
         }
 
         private static boolean hasHappenedAsNamed(String fault, String call, RecordFacts record) {
-            if (call.equals(KafkaCall.COMMIT)) {
+            if (call.equals(CallName.COMMIT)) {
                 return true;
             }
             return record.disturbedCall.label.equals(call)

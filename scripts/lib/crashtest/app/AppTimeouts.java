@@ -44,7 +44,7 @@ public final class AppTimeouts {
         return usualDelay;
     }
 
-    void setUsualDelay(Duration delay) {
+    public void setUsualDelay(Duration delay) {
         usualDelay = Optional.of(delay);
     }
 

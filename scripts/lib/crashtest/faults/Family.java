@@ -3,6 +3,7 @@ package scripts.lib.crashtest.faults;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.checks.HistoryCheck;
@@ -33,10 +34,6 @@ public interface Family {
     /** Returns the faults that a scenario can name. */
     List<? extends Fault> faults();
 
-    default boolean owns(ScenarioAction action) {
-        return action.fault().filter(faults()::contains).isPresent();
-    }
-
     default Entry.FaultTarget targetOf(ScenarioAction action) {
         return Entry.FaultTarget.APP;
     }
@@ -51,18 +48,10 @@ public interface Family {
         return 0;
     }
 
-    /** Returns the name of a built-in scenario that has all of this family's steps, and no others. */
-    default Optional<String> scenarioName() {
-        return Optional.empty();
-    }
-
-    /** Returns further built-in scenarios by name. */
-    default Map<String, Step> singleStepScenarios() {
+    /** Returns the family's own scenarios by name. One throws {@link Cli.Exit} if the options leave it nothing. */
+    default Map<String, Function<AppTraits, List<Step>>> scenarios() {
         return Map.of();
     }
-
-    /** Throws {@link Cli.Exit} if the options leave nothing to do for the family's own scenario. */
-    default void requireScenario(RunPlan plan) {}
 
     List<Step> steps(Scope scope, AppTraits app);
 
@@ -76,8 +65,11 @@ public interface Family {
 
     /** Is called before the application starts. */
     default Injector join(Stage stage) {
-        return new Injector() {};
+        return (action, app) -> Optional.empty();
     }
+
+    /** Is called once the application has handled its first records. */
+    default void onFirstRecords(Stage stage) {}
 
     /** Returns the family's own kinds of history entries. */
     default List<Class<? extends Entry>> entries() {

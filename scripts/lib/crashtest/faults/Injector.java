@@ -5,13 +5,9 @@ import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** A family's part in one run. The engine also searches it for the capabilities that a fault asks for. */
 public interface Injector {
-    /** Is called once the application has handled its first records. */
-    default void onFirstRecords() {}
 
     /** Returns why one of the family's faults must be skipped, in a clause that can follow "because". */
-    default Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
-        return Optional.empty();
-    }
+    Optional<String> whyInapplicable(ScenarioAction action, AppTraits app);
 
     /** Is called just before one of the family's faults, while the input is flowing. */
     default void aim(ScenarioAction action) throws Exception {}

@@ -1,51 +1,107 @@
 package scripts.lib.crashtest.faults;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import scripts.lib.crashtest.app.AppDrain;
+import scripts.lib.crashtest.app.AppTimeouts;
+import scripts.lib.crashtest.app.AppWaits;
+import scripts.lib.crashtest.app.Awaited;
 import scripts.lib.crashtest.app.InputPacing;
+import scripts.lib.crashtest.app.InputProgress;
+import scripts.lib.crashtest.app.InputTopics;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Instances;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
+import scripts.lib.crashtest.app.StallExcuses;
+import scripts.lib.crashtest.app.Stalled;
 import scripts.lib.crashtest.app.Traffic;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.RunClock;
+import scripts.lib.crashtest.input.InputFeeder;
 
 /** What a fault sees of a run. */
-public record Stage(
-        RunPlan plan,
-        Instances instances,
-        StageInput input,
-        Calls calls,
-        Traffic traffic,
-        StageClock clock,
-        Journal journal) {
-    /**
-     * Lets a fault write and read the history.
-     *
-     * @param messages shows a line of progress to the user
-     */
-    public record Journal(Consumer<Entry> entries, Supplier<History> history, Consumer<String> messages) {}
+public final class Stage {
+    public final RunPlan plan;
+    public final Instances instances;
+    public final Calls calls;
+    public final Traffic traffic;
+    public final RunClock clock;
+    public final AppTimeouts timeouts;
+    public final StallExcuses excuses;
+    public final Awaited awaited;
+    public final InputFeeder feeder;
+    public final InputProgress progress;
+    public final InputTopics topics;
+    public final InputPacing pacing;
+    public final AppWaits waits;
 
-    public static Stage of(RunningApp app, AppDrain drain, InputPacing pacing, Consumer<String> messages) {
+    private final RunningApp app;
+    private final AppDrain drain;
+    private final Consumer<String> messages;
+
+    public Stage(RunningApp app, AppDrain drain, InputPacing pacing, Consumer<String> messages) {
+        this.app = app;
+        this.drain = drain;
+        this.pacing = pacing;
+        this.messages = messages;
+        waits = new AppWaits(app);
+
         RunState state = app.state();
-        return new Stage(
-                state.plan,
-                state.instances,
-                new StageInput(app, drain, pacing),
-                state.calls,
-                state.traffic,
-                new StageClock(app),
-                new Journal(app::record, app::history, messages));
+        plan = state.plan;
+        instances = state.instances;
+        calls = state.calls;
+        traffic = state.traffic;
+        clock = state.clock;
+        timeouts = state.timeouts;
+        excuses = state.excuses;
+        awaited = state.awaited;
+        feeder = app.feeder();
+        progress = app.progress();
+        topics = state.input.topics();
+    }
+
+    /** Stops the input, and waits until all of it has been handled and its output has been recorded. */
+    public void drain() throws Exception {
+        drain.drain();
+    }
+
+    /** Feeds a few records, so that the application commits past any that it has skipped. */
+    public void nudge() throws Exception {
+        drain.nudge();
+    }
+
+    /** Refreshes the output if that is cheap. */
+    public void pollOutput() throws Exception {
+        app.pollOutput();
+    }
+
+    /** Reads the output to its current end. */
+    public void readOutput() throws Exception {
+        app.readOutput();
+    }
+
+    /** Records a stall, and returns the exception that ends the run. */
+    public Stalled giveUp(Entry.StallKind kind) throws InterruptedException {
+        return Stalled.record(app, kind, Duration.ZERO);
+    }
+
+    /** Shows a line of progress to the user. */
+    public void say(String line) {
+        messages.accept(line);
+    }
+
+    public History history() {
+        return app.history();
     }
 
     public void record(Entry entry) {
-        journal.entries.accept(entry);
+        app.record(entry);
     }
 
     public void note(String sentence) {
@@ -54,12 +110,12 @@ public record Stage(
 
     /** Records what the dead instances had committed, and starts them again. */
     public void restartAfterCrash(List<? extends Instance> victims) throws IOException, InterruptedException {
-        int fed = input.progress().fed();
+        int fed = progress.fed();
         for (Instance instance : victims) {
             instance.shortenTimeouts(true);
         }
 
-        record(new Entry.Crash(fed, input.topics().currentOffsets()));
+        record(new Entry.Crash(fed, topics.currentOffsets()));
         for (Instance instance : victims) {
             instance.start();
         }

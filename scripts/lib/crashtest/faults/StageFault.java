@@ -19,7 +19,7 @@ public final class StageFault extends ApplicationFault {
     /** The step in a scenario, such as "feed backlog". */
     public final String step;
 
-    public final String title;
+    private final String title;
 
     private final Action action;
     private final Predicate<ScenarioLine> claims;

@@ -10,18 +10,11 @@ import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.crashtest.app.AppDrain;
-import scripts.lib.crashtest.app.AppWaits;
-import scripts.lib.crashtest.app.CommitMeasurement;
-import scripts.lib.crashtest.app.InputPacing;
-import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.RunPlan;
-import scripts.lib.crashtest.app.RunningApp;
-import scripts.lib.crashtest.app.Traffic;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.faults.AppTraits;
+import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.history.RunClock;
 import scripts.lib.crashtest.input.AppRecord;
 import scripts.lib.crashtest.output.OutputAdvice;
 import scripts.lib.crashtest.output.OutputRecorder;
@@ -31,88 +24,82 @@ final class Baseline {
     /** A second measurement of an application that is slower than this would take too long. */
     private static final Duration MAX_WARM_UP_TIME = Duration.ofSeconds(10);
 
-    private final RunningApp app;
+    private final Stage stage;
     private final RunPlan plan;
-    private final Traffic traffic;
-    private final RunClock clock;
-    private final AppWaits waits;
-    private final InputProgress progress;
     private final OutputRecorder output;
-    private final AppDrain drain;
-    private final InputPacing pacing;
 
     /** A sink may write to Kafka only at its start, as a Kafka Connect worker does. */
     private boolean writesToKafka;
 
-    Baseline(RunningApp app, AppDrain drain, InputPacing pacing) {
-        this.app = app;
-        plan = app.state().plan;
-        traffic = app.state().traffic;
-        clock = app.state().clock;
-        waits = new AppWaits(app);
-        progress = app.progress();
-        output = progress.output;
-        this.drain = drain;
-        this.pacing = pacing;
+    Baseline(Stage stage) {
+        this.stage = stage;
+        plan = stage.plan;
+        output = stage.progress.output;
     }
 
     AppTraits traits() {
         // A dead-letter topic gets no writes without a fault.
         Optional<String> written = plan.header().outputs().stream()
-                .filter(traffic.writtenTopics()::contains)
+                .filter(stage.traffic.writtenTopics()::contains)
                 .findFirst();
         boolean usesRegistry = plan.servers()
                 .registryProxy()
-                .map(app.state().calls::server)
+                .map(stage.calls::server)
                 .filter(Server::isUsed)
                 .isPresent();
         return new AppTraits(
-                plan, writesToKafka, written, traffic.writesWithoutAllAcks(), usesRegistry, traffic.commitsOffsets());
+                plan,
+                writesToKafka,
+                written,
+                stage.traffic.writesWithoutAllAcks(),
+                usesRegistry,
+                stage.traffic.commitsOffsets());
     }
 
     /** Feeds the first records, and lets the application drain them. */
-    void run(Runnable onFirstRecords) throws Exception {
-        Duration processing = measure(pacing.startBaseline());
+    void run() throws Exception {
+        Duration processing = measure(stage.pacing.startBaseline());
 
         // A JVM needs the first records to warm up, so a slow start says little about the application's speed.
-        if (pacing.isReduced()
+        if (stage.pacing.isReduced()
                 && !plan.header().faultless()
                 && processing.compareTo(MAX_WARM_UP_TIME) < 0
                 && !hasMissingIds()
-                && pacing.isUnlimited()) {
-            measure(pacing.repeatBaseline());
+                && stage.pacing.isUnlimited()) {
+            measure(stage.pacing.repeatBaseline());
         }
-        pacing.describeReduction().ifPresent(app::record);
+        stage.pacing.describeReduction().ifPresent(stage::record);
 
-        onFirstRecords.run();
+        Families.ALL.forEach(family -> family.onFirstRecords(stage));
         recognizeMirror();
         requireProxiedWrites();
         if (hasMissingIds()) {
-            app.record(new Entry.Hint(suggest()));
+            stage.record(new Entry.Hint(suggest()));
         } else if (!plan.header().faultless()) {
-            new CommitMeasurement(app).run();
-            drain.drain();
+            new CommitMeasurement(stage).run();
+            stage.drain();
         }
     }
 
     /** Returns how long the application took to handle the records up to the given number. */
     private Duration measure(int end) throws Exception {
-        Instant start = clock.now();
-        int first = app.feeder().count();
-        waits.within(ExperimentCluster.PATIENCE, () -> app.feeder().count() >= (first + end) / 2);
-        long halfwayNanos = clock.nanoTime();
-        waits.within(ExperimentCluster.PATIENCE, () -> app.feeder().count() >= end);
-        Duration feeding = Duration.between(start, clock.now());
+        Instant start = stage.clock.now();
+        int first = stage.feeder.count();
+        stage.waits.within(ExperimentCluster.PATIENCE, () -> stage.feeder.count() >= (first + end) / 2);
+        long halfwayNanos = stage.clock.nanoTime();
+        stage.waits.within(ExperimentCluster.PATIENCE, () -> stage.feeder.count() >= end);
+        Duration feeding = Duration.between(start, stage.clock.now());
 
-        drain.drain();
-        Duration processing = Duration.between(start, progress.lastOutputAt().orElseGet(clock::now));
-        pacing.onBaselineDrained(end - first, feeding, processing);
-        writesToKafka = !plan.header().sink() || traffic.hasWrittenSince(halfwayNanos);
+        stage.drain();
+        Duration processing =
+                Duration.between(start, stage.progress.lastOutputAt().orElseGet(stage.clock::now));
+        stage.pacing.onBaselineDrained(end - first, feeding, processing);
+        writesToKafka = !plan.header().sink() || stage.traffic.hasWrittenSince(halfwayNanos);
         return processing;
     }
 
     private boolean hasMissingIds() {
-        return output.tracksIds() && IntStream.range(0, app.feeder().count()).anyMatch(progress::awaitsOutput);
+        return output.tracksIds() && IntStream.range(0, stage.feeder.count()).anyMatch(stage.progress::awaitsOutput);
     }
 
     /** Finds out whether the application stores each record and also publishes it, as in a dual write or an outbox. */
@@ -122,21 +109,21 @@ final class Baseline {
             return;
         }
 
-        int[] stored = IntStream.range(0, app.feeder().count())
-                .filter(progress.inputs::isAcknowledged)
+        int[] stored = IntStream.range(0, stage.feeder.count())
+                .filter(stage.progress.inputs::isAcknowledged)
                 .filter(index -> !output.isDeadLettered(index))
                 .toArray();
-        boolean isMirrored = waits.within(plan.limits().outputDelay(), () -> {
-            app.pollOutput();
+        boolean isMirrored = stage.waits.within(plan.limits().outputDelay(), () -> {
+            stage.pollOutput();
             return IntStream.of(stored).allMatch(output::isInSinkAndTopic);
         });
         long inBoth = IntStream.of(stored).filter(output::isInSinkAndTopic).count();
 
         // With --compare ids, the user has said that each request must arrive, so a gap is a loss.
-        boolean isRequired = progress.hasRequests && header.compareChosen();
+        boolean isRequired = stage.progress.hasRequests && header.compareChosen();
         if (inBoth > 0 && (isMirrored || isRequired)) {
             output.requireMirror();
-        } else if (progress.hasRequests && stored.length > 0 && !hasMissingIds()) {
+        } else if (stage.progress.hasRequests && stored.length > 0 && !hasMissingIds()) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "Even without a fault, only " + Quantity.of(inBoth) + " of " + Quantity.of(stored.length)
@@ -150,7 +137,8 @@ final class Baseline {
         if (!plan.header().sink()
                 && !plan.servers().hasCompanions()
                 && output.size() > 0
-                && Collections.disjoint(traffic.writtenTopics(), plan.header().outputs())) {
+                && Collections.disjoint(
+                        stage.traffic.writtenTopics(), plan.header().outputs())) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "The application's producer bypasses the proxy. Make all of its clients connect to"
@@ -159,7 +147,7 @@ final class Baseline {
     }
 
     private String suggest() {
-        SortedSet<String> others = traffic.writtenTopics();
+        SortedSet<String> others = stage.traffic.writtenTopics();
         others.removeAll(plan.header().outputs());
         others.removeIf(topic -> topic.matches(".*-(changelog|repartition)") || output.isRead(topic));
 

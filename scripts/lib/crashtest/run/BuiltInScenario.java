@@ -4,7 +4,7 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.TreeMap;
 import java.util.function.Function;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.InputPacing;
@@ -15,22 +15,18 @@ import scripts.lib.crashtest.faults.Step;
 import scripts.lib.faults.model.Typos;
 
 /** A scenario that --scenario accepts by name. Its steps depend on the application. */
-record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps, Consumer<RunPlan> requirement) {
+record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps) {
     static final BuiltInScenario DEFAULT = ofAllFamilies("default", Family.Scope.DEFAULT);
-    static final BuiltInScenario NONE = new BuiltInScenario("none", app -> List.of(), plan -> {});
+    static final BuiltInScenario NONE = new BuiltInScenario("none", app -> List.of());
 
     private static BuiltInScenario ofAllFamilies(String name, Family.Scope scope) {
-        return new BuiltInScenario(name, app -> Families.collect(family -> family.steps(scope, app)), plan -> {});
+        return new BuiltInScenario(name, app -> Families.collect(family -> family.steps(scope, app)));
     }
 
     private static List<BuiltInScenario> all() {
         List<BuiltInScenario> all = new ArrayList<>(List.of(DEFAULT));
         for (Family family : Families.ALL) {
-            family.scenarioName()
-                    .ifPresent(name -> all.add(new BuiltInScenario(
-                            name, app -> family.steps(Family.Scope.ALL, app), family::requireScenario)));
-            family.singleStepScenarios()
-                    .forEach((name, step) -> all.add(new BuiltInScenario(name, app -> List.of(step), plan -> {})));
+            new TreeMap<>(family.scenarios()).forEach((name, steps) -> all.add(new BuiltInScenario(name, steps)));
         }
         all.add(ofAllFamilies("all", Family.Scope.ALL));
         all.add(NONE);
@@ -62,7 +58,6 @@ record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps, Co
 
     /** Returns the most steps that the application can get, whatever its traffic turns out to be. */
     List<Step> possibleSteps(RunPlan plan) {
-        requirement.accept(plan);
         return steps(AppTraits.possible(plan));
     }
 

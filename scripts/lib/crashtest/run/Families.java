@@ -64,7 +64,11 @@ public final class Families {
 
     /** The action must be a fault. */
     static Family of(ScenarioAction action) {
-        return ALL.stream().filter(family -> family.owns(action)).findFirst().orElseThrow();
+        Fault fault = action.fault().orElseThrow();
+        return ALL.stream()
+                .filter(family -> family.faults().contains(fault))
+                .findFirst()
+                .orElseThrow();
     }
 
     public static Judgement judge(History history) {

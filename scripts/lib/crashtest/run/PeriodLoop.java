@@ -13,7 +13,6 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.app.AppDrain;
-import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.app.RunState;
@@ -76,7 +75,6 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private final Surroundings surroundings;
     private final InputPacing pacing;
     private final AppDrain drain;
-    private final AppWaits waits;
     private final Baseline baseline;
     private final Stage stage;
     private final Map<Family, Injector> injectors = new LinkedHashMap<>();
@@ -114,9 +112,8 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         state = app.state();
         pacing = new InputPacing(state, rate, scenario.faultCount(), scenario.reservedRecords());
         drain = new AppDrain(app);
-        waits = new AppWaits(app);
-        baseline = new Baseline(app, drain, pacing);
-        stage = Stage.of(app, drain, pacing, surroundings::say);
+        stage = new Stage(app, drain, pacing, surroundings::say);
+        baseline = new Baseline(stage);
 
         Families.ALL.forEach(family -> injectors.put(family, family.join(stage)));
         state.excuses.excuseWhile(this::isLastingFaultActive);
@@ -140,7 +137,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     void start() throws Exception {
         app.start();
         openWithoutFault("No fault");
-        baseline.run(() -> injectors.values().forEach(Injector::onFirstRecords));
+        baseline.run();
         close();
 
         History history = app.history();
@@ -264,7 +261,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             pacing.startFault();
         }
         if (isFirst || wasIdle) {
-            waits.watchFor(LEAD_TIME);
+            stage.waits.watchFor(LEAD_TIME);
         }
         injectors.get(family).aim(action);
 
@@ -311,7 +308,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         while (!expiring.isEmpty()) {
             ActiveFault fault = expiring.remove();
             while (fault.isActive()) {
-                waits.withinWorkingTime(state.timeouts.triggerTimeout(), () -> {
+                stage.waits.withinWorkingTime(state.timeouts.triggerTimeout(), () -> {
                     app.pollOutput();
                     return !fault.isActive();
                 });

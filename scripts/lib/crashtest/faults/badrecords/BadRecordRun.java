@@ -28,22 +28,20 @@ final class BadRecordRun {
 
     BadRecordRun(Stage stage) {
         this.stage = stage;
-        progress = stage.input().progress();
+        progress = stage.progress;
         inputs = progress.inputs;
     }
 
     @SuppressWarnings("try") // The hook is only closed.
     void feed(BadRecordKind kind) throws Exception {
         // A repeated event is valid, so a stop at it is a failure like any other. With --max-stall, every stop is.
-        boolean mayStop = kind != BadRecordKind.REPEATED
-                && stage.plan().limits().maxStall().isEmpty();
-        try (Hook excuse = stage.clock().excuses().excuseWhile(() -> mayStop)) {
-            int exitsBefore = stage.instances().exits();
-            stage.input().feeder().feedBurst(NEIGHBORS);
-            OptionalInt fed = stage.input()
-                    .feeder()
-                    .feedAltered(index -> kind.alter(stage.plan().records(), index));
-            stage.input().feeder().feedBurst(NEIGHBORS);
+        boolean mayStop =
+                kind != BadRecordKind.REPEATED && stage.plan.limits().maxStall().isEmpty();
+        try (Hook excuse = stage.excuses.excuseWhile(() -> mayStop)) {
+            int exitsBefore = stage.instances.exits();
+            stage.feeder.feedBurst(NEIGHBORS);
+            OptionalInt fed = stage.feeder.feedAltered(index -> kind.alter(stage.plan.records(), index));
+            stage.feeder.feedBurst(NEIGHBORS);
             if (fed.isEmpty()) {
                 stage.record(new Entry.Missed("the input file had too few records"));
                 return;
@@ -58,9 +56,9 @@ final class BadRecordRun {
     }
 
     private boolean hasStopped(int bad, int exitsBefore) throws Exception {
-        BooleanSupplier keepsExiting = () -> stage.instances().exits() - exitsBefore >= EXITS_OF_A_STOP;
-        stage.clock().withinWorkingTime(stage.clock().timeouts().patience(), () -> {
-            stage.input().pollOutput();
+        BooleanSupplier keepsExiting = () -> stage.instances.exits() - exitsBefore >= EXITS_OF_A_STOP;
+        stage.waits.withinWorkingTime(stage.timeouts.patience(), () -> {
+            stage.pollOutput();
             return isPast(bad) || keepsExiting.getAsBoolean();
         });
 
@@ -72,8 +70,8 @@ final class BadRecordRun {
 
     /** Later output proves less than a commit, because an asynchronous application may still fail at the record. */
     private boolean isPast(int bad) {
-        boolean commitsSoon = stage.traffic().commitsOffsets()
-                && stage.clock().timeouts().commitDelay().compareTo(MAX_COMMIT_WAIT) < 0;
+        boolean commitsSoon =
+                stage.traffic.commitsOffsets() && stage.timeouts.commitDelay().compareTo(MAX_COMMIT_WAIT) < 0;
         return progress.isCommitted(bad)
                 || (!commitsSoon && inPartitionOf(bad, bad + 1, inputs.count()).anyMatch(progress::isHandled));
     }
@@ -84,31 +82,30 @@ final class BadRecordRun {
 
     /** An operator would do the same. The uncommitted records before the bad one can't be kept. */
     private void movePast(int bad) throws Exception {
-        if (!stage.traffic().commitsOffsets()) {
-            throw stage.clock().giveUp(Entry.StallKind.BAD_RECORD);
+        if (!stage.traffic.commitsOffsets()) {
+            throw stage.giveUp(Entry.StallKind.BAD_RECORD);
         }
 
-        for (Instance instance : stage.instances().wanted()) {
+        for (Instance instance : stage.instances.wanted()) {
             instance.crash();
             instance.expireSessions();
             instance.shortenTimeouts(false);
         }
-        Map<String, Long> committed = stage.input().topics().currentOffsets();
+        Map<String, Long> committed = stage.topics.currentOffsets();
         if (!inputs.isCommitted(bad, committed)) {
             List<Integer> skipped = inPartitionOf(bad, 0, bad)
                     .filter(index -> !inputs.isCommitted(index, committed))
                     .boxed()
                     .toList();
-            if (!stage.clock()
-                    .within(
-                            stage.clock().timeouts().patience(),
-                            () -> stage.input().topics().tryCommit(inputs.partition(bad), inputs.offset(bad) + 1))) {
-                throw stage.clock().giveUp(Entry.StallKind.BAD_RECORD);
+            if (!stage.waits.within(
+                    stage.timeouts.patience(),
+                    () -> stage.topics.tryCommit(inputs.partition(bad), inputs.offset(bad) + 1))) {
+                throw stage.giveUp(Entry.StallKind.BAD_RECORD);
             }
             stage.record(new UnblockedGroup(bad, skipped));
         }
 
-        for (Instance instance : stage.instances().wanted()) {
+        for (Instance instance : stage.instances.wanted()) {
             instance.start();
         }
     }

@@ -1,7 +1,9 @@
 package scripts.lib.crashtest.faults.badrecords;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.AppTraits;
@@ -13,7 +15,6 @@ import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.input.InputPlan;
-import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** The steps that feed a bad record, such as "feed tombstone". */
 public final class BadRecords implements Family {
@@ -28,8 +29,8 @@ public final class BadRecords implements Family {
     }
 
     @Override
-    public Optional<String> scenarioName() {
-        return Optional.of("bad-records");
+    public Map<String, Function<AppTraits, List<Step>>> scenarios() {
+        return Map.of("bad-records", app -> steps(Scope.ALL, app));
     }
 
     @Override
@@ -48,13 +49,10 @@ public final class BadRecords implements Family {
 
     @Override
     public Injector join(Stage stage) {
-        return new Injector() {
-            @Override
-            public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
-                BadRecordKind kind =
-                        BadRecordKind.values()[FAULTS.indexOf(action.fault().orElseThrow())];
-                return whyImpossible(kind, app.plan().input());
-            }
+        return (action, app) -> {
+            BadRecordKind kind =
+                    BadRecordKind.values()[FAULTS.indexOf(action.fault().orElseThrow())];
+            return whyImpossible(kind, app.plan().input());
         };
     }
 

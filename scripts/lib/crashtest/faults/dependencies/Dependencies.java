@@ -2,8 +2,10 @@ package scripts.lib.crashtest.faults.dependencies;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -12,7 +14,6 @@ import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
-import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
@@ -48,16 +49,16 @@ public final class Dependencies implements Family {
     }
 
     @Override
-    public Optional<String> scenarioName() {
-        return Optional.of("dependencies");
+    public Map<String, Function<AppTraits, List<Step>>> scenarios() {
+        return Map.of("dependencies", this::ownScenario);
     }
 
-    @Override
-    public void requireScenario(RunPlan plan) {
-        if (plan.servers().faultTargets().isEmpty()) {
+    private List<Step> ownScenario(AppTraits app) {
+        if (app.plan().servers().faultTargets().isEmpty()) {
             throw new Cli.Exit(
                     Cli.USAGE, "--scenario dependencies needs a dependency. Add --dependency NAME=HOST:PORT.");
         }
+        return steps(Scope.ALL, app);
     }
 
     @Override
@@ -110,16 +111,10 @@ public final class Dependencies implements Family {
     }
 
     @Override
-    public Injector join(Stage stage) {
-        return new Injector() {
-            @Override
-            public void onFirstRecords() {
-                stage.plan().servers().dependencies().stream()
-                        .map(stage.calls()::server)
-                        .forEach(server ->
-                                stage.record(new DependencyUse(server.name(), server.address(), server.isUsed())));
-            }
-        };
+    public void onFirstRecords(Stage stage) {
+        stage.plan.servers().dependencies().stream()
+                .map(stage.calls::server)
+                .forEach(server -> stage.record(new DependencyUse(server.name(), server.address(), server.isUsed())));
     }
 
     @Override

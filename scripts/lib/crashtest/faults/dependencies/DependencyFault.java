@@ -76,13 +76,13 @@ public final class DependencyFault extends ApplicationFault {
     @Override
     public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         Stage stage = site.require(Stage.class);
-        Server server = stage.calls().server(request.target());
+        Server server = stage.calls.server(request.target());
         if (this == HANG_ONCE) {
             HungCall.inject(stage, server);
             return Injection.onClient();
         }
 
-        RunClock clock = stage.clock().time();
+        RunClock clock = stage.clock;
         Toxic toxic = switch (keyword()) {
             case "down" -> new Toxics.Down(server, clock, request.duration());
             case "reset" -> new Toxics.Reset(server, clock);
@@ -98,17 +98,17 @@ public final class DependencyFault extends ApplicationFault {
         return new Toxics.Dependent() {
             @Override
             public boolean isStarting() {
-                return stage.instances().isAnyStarting();
+                return stage.instances.isAnyStarting();
             }
 
             @Override
             public int fedRecords() {
-                return stage.input().progress().fed();
+                return stage.progress.fed();
             }
 
             @Override
             public int handledRecords() {
-                return stage.input().progress().handledPrefix();
+                return stage.progress.handledPrefix();
             }
         };
     }

@@ -16,7 +16,6 @@ import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Op;
@@ -35,20 +34,19 @@ public final class HungCall {
 
     @SuppressWarnings("try") // The hooks are only closed.
     static void inject(Stage stage, Server server) throws Exception {
-        int first = stage.input().progress().handledPrefix();
+        int first = stage.progress.handledPrefix();
         CompletableFuture<String> hit = new CompletableFuture<>();
         Interceptor trap = call -> {
-            boolean isTarget =
-                    call.target().equals(server.name()) && !stage.instances().isAnyStarting();
-            return isTarget && hit.complete(stage.plan().secrets().hide(call.name()))
+            boolean isTarget = call.target().equals(server.name()) && !stage.instances.isAnyStarting();
+            return isTarget && hit.complete(stage.plan.secrets().hide(call.name()))
                     ? new Treatment.Hold(new CompletableFuture<>())
                     : Treatment.Plain.FORWARD;
         };
 
-        try (Hook suspension = stage.clock().excuses().suspendLimit();
-                Hook hook = stage.calls().intercept(trap)) {
-            if (stage.clock().withinWorkingTime(stage.clock().timeouts().triggerTimeout(), hit::isDone)) {
-                stage.input().feeder().feedBurst(LATER_RECORDS);
+        try (Hook suspension = stage.excuses.suspendLimit();
+                Hook hook = stage.calls.intercept(trap)) {
+            if (stage.waits.withinWorkingTime(stage.timeouts.triggerTimeout(), hit::isDone)) {
+                stage.feeder.feedBurst(LATER_RECORDS);
                 awaitRecovery(stage, hit.join(), first);
             } else {
                 stage.record(new Entry.Missed("the application made no further call to " + server.name()));
@@ -59,25 +57,23 @@ public final class HungCall {
     }
 
     private static void awaitRecovery(Stage stage, String call, int first) throws Exception {
-        InputProgress progress = stage.input().progress();
+        InputProgress progress = stage.progress;
         boolean hasIds = progress.output.tracksIds();
         int end = progress.fed();
         Callable<Long> unfinished = () -> {
-            stage.input().pollOutput();
+            stage.pollOutput();
             return IntStream.range(first, end)
                     .filter(index -> !progress.isHandled(index) || (hasIds && progress.awaitsOutput(index)))
                     .count();
         };
 
-        StageClock clock = stage.clock();
-        RunPlan.Limits limits = stage.plan().limits();
-        Duration limit = AppTimeouts.max(limits.maxStall().orElseGet(clock.timeouts()::patience), limits.outputDelay())
-                .plus(hasIds ? Duration.ZERO : clock.timeouts().commitDelay());
+        RunPlan.Limits limits = stage.plan.limits();
+        Duration limit = AppTimeouts.max(limits.maxStall().orElseGet(stage.timeouts::patience), limits.outputDelay())
+                .plus(hasIds ? Duration.ZERO : stage.timeouts.commitDelay());
         for (long left = unfinished.call(); left > 0; left = unfinished.call()) {
             long before = left;
-            if (!clock.withinWorkingTime(limit, () -> unfinished.call() < before)) {
-                boolean fails =
-                        limits.maxStall().isPresent() && !clock.excuses().isFaultToBlame();
+            if (!stage.waits.withinWorkingTime(limit, () -> unfinished.call() < before)) {
+                boolean fails = limits.maxStall().isPresent() && !stage.excuses.isFaultToBlame();
                 stage.record(new Blocked(call, limit.toMillis(), fails));
                 return;
             }

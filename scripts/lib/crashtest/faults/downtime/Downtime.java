@@ -25,14 +25,14 @@ final class Downtime {
     private Downtime() {}
 
     static void buildBacklog(Stage stage) throws Exception {
-        whileStopped(stage, () -> stage.input().pacing().feedBurst(BACKLOG_TIME));
+        whileStopped(stage, () -> stage.pacing.feedBurst(BACKLOG_TIME));
     }
 
     /** A running consumer would notice the partitions only after minutes, when it refreshes its metadata. */
     static void addPartitions(Stage stage) throws Exception {
         whileStopped(stage, () -> {
-            stage.input().topics().addPartitions(ADDED_PARTITIONS);
-            stage.input().pacing().feedBurst(NEW_PARTITIONS_TIME);
+            stage.topics.addPartitions(ADDED_PARTITIONS);
+            stage.pacing.feedBurst(NEW_PARTITIONS_TIME);
         });
     }
 
@@ -40,7 +40,7 @@ final class Downtime {
     static void feedTransactions(Stage stage) {
         int fed = 0;
         for (int number = 0; number < TRANSACTIONS; number++) {
-            fed += stage.input().feeder().feedTransaction(RECORDS_PER_TRANSACTION);
+            fed += stage.feeder.feedTransaction(RECORDS_PER_TRANSACTION);
         }
         if (fed == 0) {
             stage.record(new Entry.Missed("the input file had too few records"));
@@ -48,40 +48,40 @@ final class Downtime {
     }
 
     static Optional<String> whyPartitionsAreFixed(Stage stage) {
-        if (!stage.traffic().hasJoinedGroup() && !stage.traffic().usesShareGroup()) {
+        if (!stage.traffic.hasJoinedGroup() && !stage.traffic.usesShareGroup()) {
             return Optional.of("the application chooses its partitions itself");
         }
-        if (stage.traffic().writtenTopics().stream().anyMatch(topic -> topic.matches(".*-(changelog|repartition)"))) {
+        if (stage.traffic.writtenTopics().stream().anyMatch(topic -> topic.matches(".*-(changelog|repartition)"))) {
             return Optional.of("Kafka Streams can't change the partitions of its state");
         }
 
-        if (!stage.plan().input().preloads().isEmpty()) {
+        if (!stage.plan.input().preloads().isEmpty()) {
             return Optional.of("the preloaded topics would no longer have the same partitions as the input");
         }
-        if (!stage.input().progress().output.tracksIds()) {
+        if (!stage.progress.output.tracksIds()) {
             return Optional.of("a run without faults wouldn't have the same partitions");
         }
 
-        int limit = stage.plan().records().limit();
+        int limit = stage.plan.records().limit();
         List<ByteBuffer> keys = IntStream.range(0, limit == InputRecords.UNLIMITED ? INSPECTED_KEYS : limit)
-                .filter(index -> !stage.plan().records().isAltered(index))
-                .mapToObj(index -> stage.plan().records().get(index).key())
+                .filter(index -> !stage.plan.records().isAltered(index))
+                .mapToObj(index -> stage.plan.records().get(index).key())
                 .filter(Objects::nonNull)
                 .map(ByteBuffer::wrap)
                 .toList();
-        return stage.plan().header().keys().isPresent() || Set.copyOf(keys).size() < keys.size()
+        return stage.plan.header().keys().isPresent() || Set.copyOf(keys).size() < keys.size()
                 ? Optional.of("new partitions would move the input's repeated keys")
                 : Optional.empty();
     }
 
     private static void whileStopped(Stage stage, FaultTask change) throws Exception {
-        for (Instance instance : stage.instances().wanted()) {
+        for (Instance instance : stage.instances.wanted()) {
             instance.stop();
             instance.shortenTimeouts(true);
         }
 
         change.run();
-        for (Instance instance : stage.instances().wanted()) {
+        for (Instance instance : stage.instances.wanted()) {
             instance.start();
         }
     }

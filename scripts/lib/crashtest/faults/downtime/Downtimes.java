@@ -9,7 +9,6 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageFault;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.History;
-import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** The steps "feed backlog", "add partitions" and "feed transactions". */
 public final class Downtimes implements Family {
@@ -44,20 +43,16 @@ public final class Downtimes implements Family {
 
     @Override
     public Injector join(Stage stage) {
-        return new Injector() {
-            @Override
-            public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
-                if (app.plan().input().isHttp()) {
-                    return Optional.of(AppTraits.NO_INPUT_TOPIC);
-                }
-                if (action.fault().equals(Optional.of(GAPS))
-                        && !stage.input().progress().output.tracksIds()) {
-                    return Optional.of("a run without faults wouldn't have the same offsets");
-                }
-                return action.fault().equals(Optional.of(PARTITIONS))
-                        ? Downtime.whyPartitionsAreFixed(stage)
-                        : Optional.empty();
+        return (action, app) -> {
+            if (app.plan().input().isHttp()) {
+                return Optional.of(AppTraits.NO_INPUT_TOPIC);
             }
+            if (action.fault().equals(Optional.of(GAPS)) && !stage.progress.output.tracksIds()) {
+                return Optional.of("a run without faults wouldn't have the same offsets");
+            }
+            return action.fault().equals(Optional.of(PARTITIONS))
+                    ? Downtime.whyPartitionsAreFixed(stage)
+                    : Optional.empty();
         };
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
@@ -56,13 +57,9 @@ public final class CallFaults implements Family {
     }
 
     @Override
-    public Optional<String> scenarioName() {
-        return Optional.of("calls");
-    }
-
-    @Override
-    public Map<String, Step> singleStepScenarios() {
-        return Map.of("crash-points", Step.of(CRASH_POINTS.step));
+    public Map<String, Function<AppTraits, List<Step>>> scenarios() {
+        return Map.of(
+                "calls", app -> steps(Scope.ALL, app), "crash-points", app -> List.of(Step.of(CRASH_POINTS.step)));
     }
 
     @Override
@@ -96,20 +93,17 @@ public final class CallFaults implements Family {
     /** A single column that can't apply is skipped like any other fault. */
     @Override
     public Injector join(Stage stage) {
-        return new Injector() {
-            @Override
-            public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
-                if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
-                    return Optional.empty();
-                }
-
-                List<Optional<Gap>> obstacles = CallStep.selectionOf(action.request()).faults().stream()
-                        .map(fault -> TableRun.findColumnObstacle(stage, fault))
-                        .toList();
-                return obstacles.contains(Optional.empty())
-                        ? Optional.empty()
-                        : obstacles.get(0).map(Gap::asClause);
+        return (action, app) -> {
+            if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
+                return Optional.empty();
             }
+
+            List<Optional<Gap>> obstacles = CallStep.selectionOf(action.request()).faults().stream()
+                    .map(fault -> TableRun.findColumnObstacle(stage, fault))
+                    .toList();
+            return obstacles.contains(Optional.empty())
+                    ? Optional.empty()
+                    : obstacles.get(0).map(Gap::asClause);
         };
     }
 

@@ -52,7 +52,7 @@ final class CallRecorder implements Interceptor {
     /** Call this just before the cell's record is fed, and before the recorder sees its first call. */
     synchronized void beginCell(Trap cellTrap) {
         trap = cellTrap;
-        input = stage.input().progress().fed();
+        input = stage.progress.fed();
         calls = 0;
         failedCalls = 0;
         inputsByConnection.clear();
@@ -88,10 +88,7 @@ final class CallRecorder implements Interceptor {
         if (call.genericName().endsTransaction()) {
             inputs.addAll(inputsByConnection.getOrDefault(call.connection(), Set.of()));
         } else if (!background.includes(call)) {
-            stage.plan()
-                    .records()
-                    .sourcesIn(call.content().getBytes(ISO_8859_1))
-                    .forEach(inputs::add);
+            stage.plan.records().sourcesIn(call.content().getBytes(ISO_8859_1)).forEach(inputs::add);
         }
         if (trap.sequence.containsId(call.content())) {
             inputs.add(input);
@@ -102,7 +99,7 @@ final class CallRecorder implements Interceptor {
         } else if (background.includes(call)) {
             openPolls.put(call.connection(), call);
         } else if (usualNames.contains(call.genericName()) && call.genericName().doesWork()) {
-            boolean isAlone = stage.input().progress().fed() <= input + 1;
+            boolean isAlone = stage.progress.fed() <= input + 1;
             record(input, call, isAlone ? result : Evidence.CallResult.AMBIGUOUS);
         }
     }
@@ -134,7 +131,7 @@ final class CallRecorder implements Interceptor {
     }
 
     private Entry describe(int index, Call call, Evidence.CallResult result) {
-        String name = stage.plan().secrets().hide(call.genericName().toString());
+        String name = stage.plan.secrets().hide(call.genericName().toString());
         return new Evidence.RecordCall(index, call.instance(), name, result);
     }
 }

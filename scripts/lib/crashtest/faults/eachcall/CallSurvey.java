@@ -38,11 +38,11 @@ final class CallSurvey {
     }
 
     List<Point> run() throws Exception {
-        try (Hook listener = stage.calls().intercept(call -> {
+        try (Hook listener = stage.calls.intercept(call -> {
             records.background.add(call);
             return Treatment.Plain.FORWARD;
         })) {
-            stage.clock().watchFor(BACKGROUND_TIME);
+            stage.waits.watchFor(BACKGROUND_TIME);
         }
 
         for (int probe = 0; probe < PROBES && records.hasSpare(1); probe++) {
@@ -87,7 +87,7 @@ final class CallSurvey {
 
     private void probe() throws Exception {
         CallSequence sequence = records.nextSequence();
-        try (Hook observer = stage.calls().intercept(Trap.observing(sequence))) {
+        try (Hook observer = stage.calls.intercept(Trap.observing(sequence))) {
             records.feedAndMeasure();
         }
 
@@ -111,7 +111,7 @@ final class CallSurvey {
                 .calls()
                 .filter(call -> !call.genericName().delimitsTransaction())
                 .filter(call -> !kindsWithPoints.contains(call.kind()))
-                .map(call -> stage.plan().secrets().hide("'" + call.name() + "'"))
+                .map(call -> stage.plan.secrets().hide("'" + call.name() + "'"))
                 .distinct()
                 .sorted()
                 .toList();
@@ -120,7 +120,7 @@ final class CallSurvey {
                     + " responses contained the record's ID: " + String.join(", ", ignored) + ".");
         }
 
-        for (String dependency : stage.plan().servers().dependencies()) {
+        for (String dependency : stage.plan.servers().dependencies()) {
             List<Point> own = points.stream()
                     .filter(point -> point.target().equals(dependency))
                     .toList();

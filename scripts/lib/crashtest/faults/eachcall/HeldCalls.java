@@ -58,24 +58,22 @@ final class HeldCalls {
         }
 
         private int totalJoins() {
-            return stage.instances().all().stream().mapToInt(Instance::joins).sum();
+            return stage.instances.all().stream().mapToInt(Instance::joins).sum();
         }
 
         /** If the other instance waits for the paused one's lock, that lock is the application's protection. */
         private boolean awaitTakeover(Hit hit) throws Exception {
             boolean isExpired =
-                    stage.plan().header().shortTimeouts() && hit.caller().expireSessions();
+                    stage.plan.header().shortTimeouts() && hit.caller().expireSessions();
             int distance = records.distanceToSameKey(hit.input()).orElse(0);
-            stage.input().feeder().feedMore(distance);
+            stage.feeder.feedMore(distance);
 
-            InputProgress progress = stage.input().progress();
+            InputProgress progress = stage.progress;
             BooleanSupplier isBlocked = () -> hit.trap().isOtherCallBlocked(LOCK_WAIT);
             BooleanSupplier isStored = () -> !progress.output.tracksIds()
                     || (progress.output.isSettled(hit.input()) && progress.output.isSettled(hit.input() + distance));
-            boolean isTakenOver = clock.within(
-                    isExpired
-                            ? TAKEOVER_TIMEOUT
-                            : TAKEOVER_TIMEOUT.plus(stage.traffic().sessionTimeout()),
+            boolean isTakenOver = stage.waits.within(
+                    isExpired ? TAKEOVER_TIMEOUT : TAKEOVER_TIMEOUT.plus(stage.traffic.sessionTimeout()),
                     () -> isBlocked.getAsBoolean()
                             || (totalJoins() > totalJoinsBefore
                                     && records.isCommitted(hit.input())
@@ -84,7 +82,7 @@ final class HeldCalls {
             // A background thread, such as the poller of an outbox, may still have to do its part.
             return isTakenOver
                     && records.awaitOutput(
-                            stage.plan().limits().outputDelay(),
+                            stage.plan.limits().outputDelay(),
                             () -> isBlocked.getAsBoolean() || isStored.getAsBoolean());
         }
 
@@ -115,8 +113,7 @@ final class HeldCalls {
 
             // A later record's commit may pass the held call. An outbox is committed early on purpose, which CRASH
             // tests.
-            boolean isSuspect =
-                    !wasCommitted && !hit.isPollers() && !stage.input().progress().hasRequests;
+            boolean isSuspect = !wasCommitted && !hit.isPollers() && !stage.progress.hasRequests;
             if (isSuspect && gap.isEmpty()) {
                 records.awaitEarlyCommit(hit.input());
             }
@@ -131,7 +128,7 @@ final class HeldCalls {
         private Optional<Gap> awaitOvertaking(Hit hit) throws Exception {
             int ownRequests = hit.trap().waitingRequests();
             BooleanSupplier hasOutput = feedLaterRecords(hit.input());
-            if (!clock.within(records.handlingTime(), hit.trap()::hasSeenOtherWork)) {
+            if (!stage.waits.within(records.handlingTime(), hit.trap()::hasSeenOtherWork)) {
                 return Optional.of(
                         hit.trap().waitingRequests() > ownRequests ? Gap.SHARED_CONNECTION : Gap.ONE_AT_A_TIME);
             }
@@ -142,13 +139,13 @@ final class HeldCalls {
             if (!hasOutput.getAsBoolean()) {
                 return Optional.of(hit.trap().waitingRequests() > ownRequests ? Gap.SHARED_CONNECTION : Gap.HELD_BACK);
             }
-            clock.watchFor(SingleRecords.QUIET_TIME);
+            stage.waits.watchFor(SingleRecords.QUIET_TIME);
             return Optional.empty();
         }
 
         /** Only a record in the same partition can lead to a commit that covers the held one. */
         private BooleanSupplier feedLaterRecords(int held) {
-            InputProgress progress = stage.input().progress();
+            InputProgress progress = stage.progress;
             int usual = progress.hasRequests || !records.hasSpare(FURTHER_RECORDS) ? 1 : FURTHER_RECORDS;
             BooleanSupplier hasOutput =
                     records.feed(Math.max(usual, records.distanceToSameKey(held).orElse(0)));

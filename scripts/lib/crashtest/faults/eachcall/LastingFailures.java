@@ -41,7 +41,7 @@ final class LastingFailures {
         }
 
         void awaitRetry() throws Exception {
-            clock.within(RETRY_WAIT, () -> hasRetried);
+            stage.waits.within(RETRY_WAIT, () -> hasRetried);
         }
 
         @Override
@@ -58,7 +58,7 @@ final class LastingFailures {
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
+            try (Hook excuse = stage.excuses.excuseWhile(() -> true)) {
                 awaitRetry();
                 stage.record(new Evidence.Sigterm(hit.caller().number()));
                 hit.caller().stop();
@@ -79,13 +79,13 @@ final class LastingFailures {
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            Instance other = stage.instances().wanted().stream()
+            Instance other = stage.instances.wanted().stream()
                     .filter(instance -> instance.number() != hit.caller().number())
                     .reduce((first, second) -> second)
                     .orElseThrow();
             int joins = hit.caller().joins();
 
-            try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
+            try (Hook excuse = stage.excuses.excuseWhile(() -> true)) {
                 awaitRetry();
                 other.retire();
                 awaitRejoin(hit.caller(), joins);
@@ -99,7 +99,7 @@ final class LastingFailures {
             records.feedEveryPartition();
 
             int joins = hit.caller().joins();
-            stage.instances().add();
+            stage.instances.add();
             records.settle();
             awaitRejoin(hit.caller(), joins);
             records.feedEveryPartition();

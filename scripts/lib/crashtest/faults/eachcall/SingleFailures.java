@@ -71,7 +71,7 @@ final class SingleFailures {
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            clock.watchFor(SingleRecords.QUIET_TIME);
+            stage.waits.watchFor(SingleRecords.QUIET_TIME);
             if (heldCall != Wait.KAFKA_COMMIT) {
                 records.awaitEarlyCommit(hit.input());
             }
@@ -107,8 +107,8 @@ final class SingleFailures {
         /** The proxy has decided by the time that the application is done with the record. */
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            clock.within(records.handlingTime(), () -> records.isCommitted(hit.input()));
-            clock.watchFor(SingleRecords.QUIET_TIME);
+            stage.waits.within(records.handlingTime(), () -> records.isCommitted(hit.input()));
+            stage.waits.watchFor(SingleRecords.QUIET_TIME);
             return isImpossible ? Optional.of(Gap.NO_ERROR) : Optional.empty();
         }
     }
@@ -127,7 +127,9 @@ final class SingleFailures {
 
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
-            return clock.within(records.handlingTime(), () -> isLost) ? Optional.empty() : Optional.of(Gap.NO_RESPONSE);
+            return stage.waits.within(records.handlingTime(), () -> isLost)
+                    ? Optional.empty()
+                    : Optional.of(Gap.NO_RESPONSE);
         }
     }
 }

@@ -13,7 +13,6 @@ import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.InputRecords;
 
@@ -32,7 +31,6 @@ final class SingleRecords {
     final Background background = new Background();
 
     private final Stage stage;
-    private final StageClock clock;
     private final InputProgress progress;
     private final InputRecords records;
 
@@ -44,13 +42,12 @@ final class SingleRecords {
 
     SingleRecords(Stage stage) {
         this.stage = stage;
-        clock = stage.clock();
-        progress = stage.input().progress();
-        records = stage.plan().records();
+        progress = stage.progress;
+        records = stage.plan.records();
     }
 
     boolean hasSpare(int count) {
-        return stage.input().pacing().hasSpareRecords(count);
+        return stage.pacing.hasSpareRecords(count);
     }
 
     /** Returns an empty sequence for the record that will be fed next. */
@@ -67,21 +64,21 @@ final class SingleRecords {
 
     /** Feeds a record without a fault, measures how long its output takes, and waits for its last call. */
     void feedAndMeasure() throws Exception {
-        long startNanos = clock.time().nanoTime();
+        long startNanos = stage.clock.nanoTime();
         BooleanSupplier hasOutput = feed(1);
-        awaitOutput(stage.plan().limits().outputDelay(), hasOutput);
-        outputDelay = AppTimeouts.max(outputDelay, clock.time().since(startNanos));
+        awaitOutput(stage.plan.limits().outputDelay(), hasOutput);
+        outputDelay = AppTimeouts.max(outputDelay, stage.clock.since(startNanos));
         if (awaitCommits()) {
-            commitDelay = AppTimeouts.max(commitDelay, clock.time().since(startNanos));
+            commitDelay = AppTimeouts.max(commitDelay, stage.clock.since(startNanos));
         }
-        clock.watchFor(QUIET_TIME);
+        stage.waits.watchFor(QUIET_TIME);
     }
 
     /** Returns a test of whether any of these records has reached the output, as far as that has been read. */
     BooleanSupplier feed(int count) {
         int first = progress.fed();
         long sizeBefore = progress.output.size();
-        stage.input().feeder().feedMore(count);
+        stage.feeder.feedMore(count);
         return () -> progress.output.tracksIds()
                 ? IntStream.range(first, first + count).anyMatch(progress.output::isSettled)
                 : progress.output.size() > sizeBefore;
@@ -103,59 +100,60 @@ final class SingleRecords {
     }
 
     boolean awaitOutput(Duration timeout, BooleanSupplier condition) throws Exception {
-        return clock.within(timeout, () -> {
-            stage.input().readOutput();
+        return stage.waits.within(timeout, () -> {
+            stage.readOutput();
             return condition.getAsBoolean();
         });
     }
 
     /** For an application that never commits, there is nothing to wait for. */
     boolean isCommitted(int index) {
-        return !(progress.hasRequests || stage.traffic().commitsOffsets()) || progress.isCommitted(index);
+        return !(progress.hasRequests || stage.traffic.commitsOffsets()) || progress.isCommitted(index);
     }
 
     /** Waits a little longer than a commit usually takes, unless one passes the record's held call. */
     void awaitEarlyCommit(int index) throws Exception {
-        try (Hook wait = clock.awaited().begin("a commit that passes the held call")) {
-            clock.within(commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN), () -> isCommitted(index));
+        try (Hook wait = stage.awaited.begin("a commit that passes the held call")) {
+            stage.waits.within(
+                    commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN), () -> isCommitted(index));
         }
     }
 
     /** Waits until every record is committed, because a later crash would otherwise repeat it. Throws at a stall. */
     void settle() throws Exception {
-        if (!clock.within(clock.timeouts().patience(), () -> !stage.instances().isAnyStarting())) {
-            throw clock.giveUp(Entry.StallKind.NOT_STARTED);
+        if (!stage.waits.within(stage.timeouts.patience(), () -> !stage.instances.isAnyStarting())) {
+            throw stage.giveUp(Entry.StallKind.NOT_STARTED);
         }
 
         // A drain feeds further records to a slow application, which a small file can't spare.
         if (!hasSpare(RECORDS_FOR_NUDGES)) {
-            awaitOutput(clock.timeouts().patience(), () -> progress.handledPrefix() == progress.fed());
+            awaitOutput(stage.timeouts.patience(), () -> progress.handledPrefix() == progress.fed());
         }
-        stage.input().drain();
+        stage.drain();
 
         // An application may skip a record or give up on a commit, and then commits only with a later record.
         if (!awaitCommits() && !progress.hasRequests) {
             feedEveryPartition();
         }
-        clock.watchFor(QUIET_TIME);
+        stage.waits.watchFor(QUIET_TIME);
     }
 
     /** Does nothing if an input file can't spare the records. */
     void feedEveryPartition() throws Exception {
         if (hasSpare(RECORDS_FOR_NUDGES)) {
-            stage.input().nudge();
-            stage.input().drain();
+            stage.nudge();
+            stage.drain();
             awaitCommits();
         }
     }
 
     private boolean awaitCommits() throws Exception {
         // The application may have exited because of an error.
-        clock.within(clock.timeouts().patience(), () -> !stage.instances().isAnyStarting());
-        try (Hook wait = clock.awaited().begin("the application's commit")) {
-            return clock.within(
+        stage.waits.within(stage.timeouts.patience(), () -> !stage.instances.isAnyStarting());
+        try (Hook wait = stage.awaited.begin("the application's commit")) {
+            return stage.waits.within(
                     AppTimeouts.max(
-                            MIN_COMMIT_WAIT, clock.timeouts().commitDelay().multipliedBy(2)),
+                            MIN_COMMIT_WAIT, stage.timeouts.commitDelay().multipliedBy(2)),
                     () -> IntStream.range(progress.committedPrefix(), progress.fed())
                             .allMatch(this::isCommitted));
         }

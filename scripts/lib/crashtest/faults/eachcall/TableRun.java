@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
@@ -55,7 +54,7 @@ final class TableRun {
 
     void run() throws Exception {
         records.settle();
-        stage.input().pacing().releaseReserve(RESERVED_RECORDS);
+        stage.pacing.releaseReserve(RESERVED_RECORDS);
         points = survey.run().stream()
                 .filter(point ->
                         selection.includesBegin() || !point.genericName().beginsTransaction())
@@ -66,7 +65,7 @@ final class TableRun {
                 .toList();
         List<Point> tested = selected.stream()
                 .sorted(Comparator.comparing(survey::onlyReads)
-                        .thenComparing(point -> stage.plan().limits().failsFast() && !followsStoredWork(point)))
+                        .thenComparing(point -> stage.plan.limits().failsFast() && !followsStoredWork(point)))
                 .limit(MAX_POINTS)
                 .toList();
         stage.record(new PlannedTable(
@@ -100,7 +99,7 @@ final class TableRun {
                 .collect(Collectors.toCollection(ArrayDeque::new));
 
         boolean lacksRecords = points.isEmpty() && !records.hasSpare(1);
-        while (!cells.isEmpty() && !(hasFailed && stage.plan().limits().failsFast())) {
+        while (!cells.isEmpty() && !(hasFailed && stage.plan.limits().failsFast())) {
             Cell cell = cells.remove();
             Optional<Gap> obstacle = findObstacle(cell.fault, cell.point);
             lacksRecords |= cell.fault == selection.faults().get(0) && obstacle.equals(Optional.of(Gap.FEW_RECORDS));
@@ -112,7 +111,7 @@ final class TableRun {
                         .count();
                 String name = cell.fault.heading() + " at call " + numberOf(cell.point);
                 say(name + " (" + cell.point.name() + "), " + left + " more to go");
-                try (Hook wait = stage.clock().awaited().begin("the end of " + name)) {
+                try (Hook wait = stage.awaited.begin("the end of " + name)) {
                     test(cell.fault, cell.point);
                 }
             }
@@ -153,21 +152,21 @@ final class TableRun {
     }
 
     private String hide(String text) {
-        return stage.plan().secrets().hide(text);
+        return stage.plan.secrets().hide(text);
     }
 
     /** Returns why a fault can't be tested at any call. */
     static Optional<Gap> findColumnObstacle(Stage stage, CallFault fault) {
         if (fault.movesPartitions()
-                && (!stage.traffic().hasJoinedGroup() || stage.plan().input().isHttp())) {
+                && (!stage.traffic.hasJoinedGroup() || stage.plan.input().isHttp())) {
             return Optional.of(Gap.NO_GROUP);
         }
-        if (fault.movesPartitions() && stage.instances().wanted().size() < 2) {
+        if (fault.movesPartitions() && stage.instances.wanted().size() < 2) {
             return Optional.of(Gap.ONE_INSTANCE);
         }
         if (fault == CallFault.OVERTAKEN
-                && stage.plan().input().isHttp()
-                && stage.plan().header().keys().isPresent()) {
+                && stage.plan.input().isHttp()
+                && stage.plan.header().keys().isPresent()) {
             return Optional.of(Gap.ONE_REQUEST);
         }
 
@@ -217,7 +216,7 @@ final class TableRun {
     private void test(CallFault fault, Point point) throws Exception {
         int input = 0;
         for (int attempt = 0; attempt < ATTEMPTS && records.hasSpare(1); attempt++) {
-            input = stage.input().progress().fed();
+            input = stage.progress.fed();
             if (tryHit(fault, point)) {
                 hasHit = true;
                 showFailure(point, input);
@@ -230,7 +229,7 @@ final class TableRun {
     }
 
     private void showFailure(Point point, int input) {
-        History history = stage.journal().history().get();
+        History history = stage.history();
         Period period = history.periodOfInput(input);
         for (TracedCell cell : new TableReader(history, new Fates(history), period, OptionalInt.of(input)).traced()) {
             if (cell.fails()) {
@@ -241,23 +240,22 @@ final class TableRun {
     }
 
     private void say(String line) {
-        stage.journal().messages().accept("  " + hide(line));
+        stage.say("  " + hide(line));
     }
 
     /** Returns false if the application didn't make the call for this record. */
     private boolean tryHit(CallFault fault, Point point) throws Exception {
-        StageClock clock = stage.clock();
-        int input = stage.input().progress().fed();
+        int input = stage.progress.fed();
         Trial trial = newTrial(fault);
-        Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, clock.time());
+        Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, stage.clock);
 
         recorder.beginCell(trap);
-        try (Hook hook = stage.calls().intercept(recorder)) {
+        try (Hook hook = stage.calls.intercept(recorder)) {
             Optional<Trial.Hit> hit;
             try {
                 records.feed(1);
-                clock.within(clock.timeouts().patience(), () -> trap.hasFired() || records.isCommitted(input));
-                clock.within(records.handlingTime(), trap::hasFired);
+                stage.waits.within(stage.timeouts.patience(), () -> trap.hasFired() || records.isCommitted(input));
+                stage.waits.within(records.handlingTime(), trap::hasFired);
                 hit = trap.disarm()
                         .map(call -> new Trial.Hit(
                                 input, numberOf(point), survey.belongsToPoller(point), trial.callerOf(call), trap));

@@ -5,7 +5,6 @@ import java.util.Optional;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 
 /** One fault at one call for one record. A trial is used once. */
 abstract class Trial implements Trap.Action {
@@ -19,13 +18,11 @@ abstract class Trial implements Trap.Action {
     record Hit(int input, int callNumber, boolean isPollers, Instance caller, Trap trap) {}
 
     final Stage stage;
-    final StageClock clock;
     final SingleRecords records;
 
     Trial(Stage stage, SingleRecords records) {
         this.stage = stage;
         this.records = records;
-        clock = stage.clock();
     }
 
     /** Completes the fault while the trap is still in place. Returns the reason if it couldn't have its full effect. */
@@ -40,11 +37,11 @@ abstract class Trial implements Trap.Action {
     }
 
     void awaitRejoin(Instance instance, int earlierJoins) throws Exception {
-        clock.within(REJOIN_TIMEOUT, () -> instance.joins() > earlierJoins);
-        clock.watchFor(SingleRecords.QUIET_TIME);
+        stage.waits.within(REJOIN_TIMEOUT, () -> instance.joins() > earlierJoins);
+        stage.waits.watchFor(SingleRecords.QUIET_TIME);
     }
 
     Instance callerOf(Call call) {
-        return stage.instances().all().get(call.instance() - 1);
+        return stage.instances.all().get(call.instance() - 1);
     }
 }

@@ -12,7 +12,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.crashtest.app.IdleTimer;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
@@ -24,7 +23,6 @@ final class AppWireFaults {
     private final IdleTimer sinceHit;
     private final List<Hook> allowances = new ArrayList<>();
     private final Stage stage;
-    private final StageClock clock;
     private final List<ActiveWireFault> all = new CopyOnWriteArrayList<>();
 
     /** The faults whose effect hasn't been awaited yet. */
@@ -32,16 +30,15 @@ final class AppWireFaults {
 
     AppWireFaults(Stage stage) {
         this.stage = stage;
-        clock = stage.clock();
-        sinceHit = new IdleTimer(clock.time()::nanoTime);
+        sinceHit = new IdleTimer(stage.clock::nanoTime);
     }
 
     void inject(WireFault fault) {
-        ActiveWireFault active = stage.calls().wireFaults.inject(aimAtActualCommit(fault));
+        ActiveWireFault active = stage.calls.wireFaults.inject(aimAtActualCommit(fault));
         all.add(active);
         pending.add(active);
         if (fault.kind() == WireFault.Kind.SWALLOW) {
-            allowances.add(clock.timeouts().allowStalledConnection());
+            allowances.add(stage.timeouts.allowStalledConnection());
         }
     }
 
@@ -56,7 +53,7 @@ final class AppWireFaults {
         boolean isOnAnyCommit = target.apis().equals(Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT))
                 && target.topic() == null;
         // The group coordinator's errors, such as REBALANCE_IN_PROGRESS, make no sense in an EndTxn response.
-        if (!isOnAnyCommit || !stage.traffic().commitsInTransactions() || fault.kind() == WireFault.Kind.REFUSE) {
+        if (!isOnAnyCommit || !stage.traffic.commitsInTransactions() || fault.kind() == WireFault.Kind.REFUSE) {
             return fault;
         }
 
@@ -93,14 +90,15 @@ final class AppWireFaults {
             ActiveWireFault active = pending.remove();
             WireFault.Schedule schedule = active.fault().schedule();
             Duration delay = Objects.requireNonNullElse(active.fault().delay(), Duration.ZERO);
-            Duration timeout = clock.timeouts().triggerTimeout();
-            if (!clock.withinWorkingTime(timeout.plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
+            Duration timeout = stage.timeouts.triggerTimeout();
+            if (!stage.waits.withinWorkingTime(
+                    timeout.plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
                 stage.record(
                         new Entry.Missed("no request matched '" + active.fault().text() + "'"));
             } else if (schedule.duration() != null) {
-                clock.within(schedule.duration(), () -> !active.isActive());
+                stage.waits.within(schedule.duration(), () -> !active.isActive());
             } else if (schedule.isLimited()) {
-                clock.withinWorkingTime(timeout, () -> !active.isActive());
+                stage.waits.withinWorkingTime(timeout, () -> !active.isActive());
             }
 
             if (schedule.isLimited() || !active.hasTakenEffect()) {

@@ -25,9 +25,9 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
     KafkaInjector(Stage stage) {
         this.stage = stage;
         wireFaults = new AppWireFaults(stage);
-        stage.clock().excuses().excuseWhile(wireFaults::isCountedFaultHitting);
-        stage.clock().excuses().doubtWhile(wireFaults::isEndlessFaultActive);
-        stage.calls().interceptKafka(call -> {
+        stage.excuses.excuseWhile(wireFaults::isCountedFaultHitting);
+        stage.excuses.doubtWhile(wireFaults::isEndlessFaultActive);
+        stage.calls.interceptKafka(call -> {
             call.outputPartitions().forEach(writeGate::onWrite);
             return true;
         });
@@ -41,7 +41,7 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
         if (action.targetsWrittenLeader() && writeGate.partition().isEmpty()) {
             return Optional.of(AppTraits.NO_WRITES);
         }
-        if (COORDINATOR.equals(action.target()) && stage.traffic().group().isEmpty()) {
+        if (COORDINATOR.equals(action.target()) && stage.traffic.group().isEmpty()) {
             return Optional.of("the application has no group");
         }
         return app.whyWritesAreMissing()
@@ -53,7 +53,7 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
     public void aim(ScenarioAction action) throws Exception {
         if (action.targetsWrittenLeader()) {
             writeGate.close();
-            stage.clock().withinWorkingTime(stage.clock().timeouts().triggerTimeout(), writeGate::isDelayingWrite);
+            stage.waits.withinWorkingTime(stage.timeouts.triggerTimeout(), writeGate::isDelayingWrite);
         }
     }
 
@@ -79,7 +79,7 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
 
     @Override
     public void stop() {
-        stage.calls().wireFaults.stopAll();
+        stage.calls.wireFaults.stopAll();
     }
 
     @Override
@@ -95,7 +95,7 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
     @Override
     public Optional<String> resolveRole(String target) {
         return switch (target) {
-            case COORDINATOR -> stage.traffic().group().map(group -> "coordinator:" + group);
+            case COORDINATOR -> stage.traffic.group().map(group -> "coordinator:" + group);
             case AppFault.WRITTEN_LEADER -> writeGate.partition().map(partition -> "leader:" + partition);
             default -> Optional.empty();
         };

@@ -12,7 +12,6 @@ import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
-import scripts.lib.crashtest.faults.StageClock;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppChange;
@@ -42,11 +41,9 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
     private static final Duration BURST_WINDOW = Duration.ofMillis(100);
 
     private final Stage stage;
-    private final StageClock clock;
 
     AppFaultRunner(Stage stage) {
         this.stage = stage;
-        clock = stage.clock();
     }
 
     @Override
@@ -67,36 +64,36 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
             case CRASH_WHILE_BUSY -> injectNow(() -> crashWhileBusy(request));
             case STOP -> injectNow(() -> stopAndRestart(instance));
             case PAUSE -> injectNow(() -> pause(instance, request.duration()));
-            case ADD -> injectNow(stage.instances()::add);
+            case ADD -> injectNow(stage.instances::add);
             case REMOVE -> injectNow(() -> noteIfKilled(instance, instance.retire()));
         }
     }
 
     private void injectNow(FaultTask fault) throws Exception {
-        stage.record(new Entry.Injected(clock.time().now()));
+        stage.record(new Entry.Injected(stage.clock.now()));
         fault.run();
     }
 
     private Instance select(AppChange request) {
         if (request.instance().isPresent()) {
-            return stage.instances().all().get(request.instance().getAsInt() - 1);
+            return stage.instances.all().get(request.instance().getAsInt() - 1);
         }
         return request.kind() == AppChange.Kind.REMOVE
-                ? stage.instances().wanted().stream()
+                ? stage.instances.wanted().stream()
                         .reduce((first, second) -> second)
                         .orElseThrow()
-                : stage.instances().busiest();
+                : stage.instances.busiest();
     }
 
     @SuppressWarnings("try") // One hook may have to go early, and the other one only has to exist.
     private void aimCrash(Instance instance, AppChange request) throws Exception {
         CrashTrigger trigger = new CrashTrigger(request.kind(), instance);
-        Duration timeout = clock.timeouts().triggerTimeout();
+        Duration timeout = stage.timeouts.triggerTimeout();
         boolean holdsWrites = request.kind() == AppChange.Kind.CRASH_WITH_WRITES_HELD;
         instance.prepareKill();
 
-        try (Hook hook = stage.calls().interceptKafka(trigger::allows)) {
-            if (!clock.withinWorkingTime(timeout, trigger::hasFired)) {
+        try (Hook hook = stage.calls.interceptKafka(trigger::allows)) {
+            if (!stage.waits.withinWorkingTime(timeout, trigger::hasFired)) {
                 hook.close();
             }
 
@@ -108,7 +105,7 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
             }
             if (holdsWrites) {
                 // An application may commit only after a number of records, although their output is held.
-                try (Hook fullRate = stage.input().pacing().throttle.allowBacklog()) {
+                try (Hook fullRate = stage.pacing.throttle.allowBacklog()) {
                     holdWrites(trigger, request.duration().orElseGet(this::holdTime));
                 }
             }
@@ -122,28 +119,28 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
 
     /** A correct application never commits a record whose output is held, so this wait needs a limit. */
     private void holdWrites(CrashTrigger trigger, Duration limit) throws Exception {
-        long startNanos = clock.time().nanoTime();
+        long startNanos = stage.clock.nanoTime();
 
         // A record that comes from a retry topic or a repartition topic has rightly been committed in the input.
-        InputProgress progress = stage.input().progress();
-        boolean hasSteps = stage.traffic().writtenTopics().stream().anyMatch(progress.output::isRead);
-        boolean hasCommittedHeldRecord = clock.within(
+        InputProgress progress = stage.progress;
+        boolean hasSteps = stage.traffic.writtenTopics().stream().anyMatch(progress.output::isRead);
+        boolean hasCommittedHeldRecord = stage.waits.within(
                 limit,
                 () -> (!hasSteps || trigger.hasCommittedDuringHold())
                         && trigger.heldInputs().anyMatch(progress::isCommitted));
-        if (stage.input().progress().hasRequests) {
+        if (stage.progress.hasRequests) {
             return;
         }
 
         // The commit of a held record may have overtaken its write, and so have come just before the hold.
         stage.record(new WriteHold(
-                TimeUnit.NANOSECONDS.toMillis(clock.time().nanoTime() - startNanos),
+                TimeUnit.NANOSECONDS.toMillis(stage.clock.nanoTime() - startNanos),
                 hasCommittedHeldRecord || trigger.hasCommittedDuringHold(),
-                clock.timeouts().commitDelay().toMillis()));
+                stage.timeouts.commitDelay().toMillis()));
     }
 
     private Duration holdTime() {
-        Duration oneCommit = clock.timeouts().commitDelay().plusSeconds(1);
+        Duration oneCommit = stage.timeouts.commitDelay().plusSeconds(1);
         return Collections.min(List.of(MAX_HOLD, AppTimeouts.max(MIN_HOLD, oneCommit)));
     }
 
@@ -161,7 +158,7 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
 
     /** @param fraction says how far the application should be with the work between two commits */
     private void awaitBusyMoment(Instance instance, double fraction) throws Exception {
-        stage.input().pacing().feedBurst(BURST_INPUT);
+        stage.pacing.feedBurst(BURST_INPUT);
         Optional<Duration> gap = instance.commitGap().filter(time -> time.compareTo(MAX_AIMED_GAP) < 0);
         if (gap.isPresent()
                 && instance.awaitMomentBetweenCommits(
@@ -169,8 +166,8 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
             return;
         }
 
-        stage.input().pacing().feedBurst(BURST_INPUT);
-        clock.time().sleep(Duration.ofMillis((long) (fraction * BURST_WINDOW.toMillis())));
+        stage.pacing.feedBurst(BURST_INPUT);
+        stage.clock.sleep(Duration.ofMillis((long) (fraction * BURST_WINDOW.toMillis())));
     }
 
     /**
@@ -179,18 +176,17 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
      * start.
      */
     private boolean awaitRecovery() throws Exception {
-        int fed = stage.input().feeder().count();
-        Duration patience = clock.timeouts().patience();
-        if (!clock.within(patience, () -> !stage.instances().isAnyStarting())) {
+        int fed = stage.feeder.count();
+        Duration patience = stage.timeouts.patience();
+        if (!stage.waits.within(patience, () -> !stage.instances.isAnyStarting())) {
             return false;
         }
 
-        long handled = stage.input().progress().handled();
-        boolean isShared = stage.traffic().usesShareGroup();
-        clock.within(isShared ? patience : MIN_PAUSE, () -> {
-            stage.input().pollOutput();
-            return stage.input().progress().handledPrefix() >= fed
-                    || (!isShared && stage.input().progress().handled() > handled);
+        long handled = stage.progress.handled();
+        boolean isShared = stage.traffic.usesShareGroup();
+        stage.waits.within(isShared ? patience : MIN_PAUSE, () -> {
+            stage.pollOutput();
+            return stage.progress.handledPrefix() >= fed || (!isShared && stage.progress.handled() > handled);
         });
         return true;
     }
@@ -217,7 +213,7 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
         instance.pause();
         try {
             if (duration.isPresent()) {
-                clock.watchFor(duration.get());
+                stage.waits.watchFor(duration.get());
             } else {
                 outlastSession(instance);
             }
@@ -228,11 +224,11 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
 
     /** The paused instance should wake up after another one has processed its records. */
     private void outlastSession(Instance paused) throws Exception {
-        int fedBefore = stage.input().feeder().count();
-        boolean isExpired = stage.plan().header().shortTimeouts() && paused.expireSessions();
-        clock.watchFor(isExpired ? MIN_PAUSE : MIN_PAUSE.plus(stage.traffic().sessionTimeout()));
-        if (stage.instances().all().stream().anyMatch(other -> other.number() != paused.number() && other.isWanted())) {
-            clock.within(TAKEOVER_TIMEOUT, () -> stage.input().progress().committedPrefix() > fedBefore);
+        int fedBefore = stage.feeder.count();
+        boolean isExpired = stage.plan.header().shortTimeouts() && paused.expireSessions();
+        stage.waits.watchFor(isExpired ? MIN_PAUSE : MIN_PAUSE.plus(stage.traffic.sessionTimeout()));
+        if (stage.instances.all().stream().anyMatch(other -> other.number() != paused.number() && other.isWanted())) {
+            stage.waits.within(TAKEOVER_TIMEOUT, () -> stage.progress.committedPrefix() > fedBefore);
         }
     }
 }

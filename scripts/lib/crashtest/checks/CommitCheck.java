@@ -12,7 +12,7 @@ import scripts.lib.crashtest.history.History;
 final class CommitCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
-        if (history.last(Entry.CommitOverdue.class).isEmpty() || !history.isComplete()) {
+        if (!history.has(Entry.CommitOverdue.class) || !history.isComplete()) {
             return List.of();
         }
 

@@ -79,7 +79,7 @@ final class CoverageCheck implements HistoryCheck {
                 .collect(Collectors.groupingBy(Entry.Note::text, LinkedHashMap::new, Collectors.counting()))
                 .forEach((text, count) -> notes.add(count == 1 ? text : text + " This happened " + count + " times."));
 
-        if (history.last(Entry.StartsAtLatest.class).isPresent()) {
+        if (history.has(Entry.StartsAtLatest.class)) {
             notes.add("Warning: The application uses auto.offset.reset=latest. It skips the records that arrive before"
                 + " its first start, or during a restart with a new group, and the first records of a new partition."
                 + " Use earliest instead.");
@@ -91,9 +91,7 @@ final class CoverageCheck implements HistoryCheck {
             notes.add("crash-test ended the sessions and transactions of dead or paused instances early. In production,"
                     + " recovery takes longer than shown here. Use --timeouts default to wait for Kafka's timeouts.");
         }
-        if (history.header.shortTimeouts()
-                && history.all(Entry.Fault.class).stream()
-                        .anyMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER)) {
+        if (history.header.shortTimeouts() && history.hasFaultOn(Entry.FaultTarget.CLUSTER)) {
             notes.add(
                     "The brokers had short timeouts, so Kafka replaced a failed node sooner than it does by default.");
         }

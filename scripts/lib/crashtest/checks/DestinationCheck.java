@@ -17,7 +17,7 @@ import scripts.lib.crashtest.history.OutputRoles.Role;
 final class DestinationCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
-        if (history.all(Entry.PeriodEnd.class).isEmpty()) {
+        if (!history.has(Entry.PeriodEnd.class)) {
             return List.of();
         }
 

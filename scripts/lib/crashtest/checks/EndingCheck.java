@@ -18,7 +18,7 @@ final class EndingCheck implements HistoryCheck {
         }
 
         // A stall aborts the run too, and has its own check.
-        if (history.all(Entry.Stall.class).isEmpty()) {
+        if (!history.has(Entry.Stall.class)) {
             end.flatMap(Entry.End::problem).ifPresent(problem -> findings.add(new Finding.Doubt(problem)));
         }
 

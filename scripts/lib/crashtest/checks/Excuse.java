@@ -2,10 +2,10 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.crashtest.history.EnumWords;
 
 /** The reasons why a record that was fed counts neither as arrived nor as lost. */
 enum Excuse {
@@ -26,7 +26,7 @@ enum Excuse {
         EventFields counts = new EventFields().with("arrived", arrived).with("lost", lost);
         List<String> reasons = new ArrayList<>();
         excused.forEach((excuse, count) -> {
-            counts.with(excuse.name().toLowerCase(Locale.ROOT), count);
+            counts.with(EnumWords.of(excuse), count);
             reasons.add(Quantity.of(count) + " because " + excuse.reason);
         });
 

@@ -21,7 +21,7 @@ final class FaultCheck implements HistoryCheck {
 
         if (!history.isComplete()) {
             findings.add(Finding.Doubt.earlyEnd("The run ended early."));
-        } else if (history.all(Entry.Injected.class).isEmpty() && !history.header.faultless()) {
+        } else if (!history.has(Entry.Injected.class) && !history.header.faultless()) {
             findings.add(new Finding.Doubt("No fault in the scenario applies to this application."));
         }
 

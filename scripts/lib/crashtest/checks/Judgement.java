@@ -22,7 +22,7 @@ public final class Judgement {
         private List<HistoryCheck> withGeneralChecks() {
             List<HistoryCheck> all = new ArrayList<>(List.of(new EndingCheck()));
             all.addAll(preconditions);
-            all.addAll(List.of(new RequestCheck(), new IdCheck(), new ReferenceCheck(), new OrderCheck()));
+            all.addAll(List.of(new RequestCheck(), IdCheck::check, new ReferenceCheck(), OrderCheck::check));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
             all.addAll(remarks);
@@ -32,7 +32,7 @@ public final class Judgement {
     }
 
     /** Only these checks can notice a lost record. */
-    private static final List<HistoryCheck> COMPARISONS = List.of(new IdCheck(), new ReferenceCheck());
+    private static final List<HistoryCheck> COMPARISONS = List.of(IdCheck::check, new ReferenceCheck());
 
     private static final HistoryCheck BLIND_SPOTS =
             new BlindSpots(changed -> new Judgement(changed, COMPARISONS).result() == Verdict.Result.PASS);
@@ -53,12 +53,6 @@ public final class Judgement {
         checks.forEach(check -> findings.addAll(check.check(history)));
     }
 
-    private static boolean isInterrupted(History history) {
-        return history.last(Entry.End.class)
-                .filter(end -> end.ending() == Entry.Ending.INTERRUPTED)
-                .isPresent();
-    }
-
     /**
      * Returns true if the period without a fault already keeps the run from passing.
      *
@@ -66,7 +60,7 @@ public final class Judgement {
      */
     public static boolean isHopeless(History history, FamilyChecks families, boolean isInputUniform) {
         List<HistoryCheck> checks = new ArrayList<>(families.preconditions);
-        checks.addAll(List.of(new RequestCheck(), new IdCheck()));
+        checks.addAll(List.<HistoryCheck>of(new RequestCheck(), IdCheck::check));
         if (isInputUniform) {
             checks.add(new DestinationCheck());
         }
@@ -95,7 +89,7 @@ public final class Judgement {
     /** A run that is still going on, or was interrupted, is judged by the periods that have ended. */
     public Verdict.Result result() {
         return new VerdictRule()
-                .failIf(!all(Finding.Failure.class).isEmpty() && !isInterrupted(history))
+                .failIf(!all(Finding.Failure.class).isEmpty() && !history.hasEnded(Entry.Ending.INTERRUPTED))
                 .doubtIf(doubt().isPresent())
                 .result();
     }
@@ -116,7 +110,7 @@ public final class Judgement {
     }
 
     public String lastLine() {
-        if (isInterrupted(history)) {
+        if (history.hasEnded(Entry.Ending.INTERRUPTED)) {
             return "INTERRUPTED: The run was stopped before it had a result.";
         }
         return result() + ": "

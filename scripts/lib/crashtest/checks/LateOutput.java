@@ -13,10 +13,6 @@ final class LateOutput {
 
     private LateOutput() {}
 
-    static Finding hint(History history) {
-        return new Finding.Guess(sentence(history));
-    }
-
     /** A later record's output shows that the application has had the time for this one. */
     static boolean isPossible(History history, IdCopies copies, int missingInput) {
         return IntStream.range(missingInput + 1, history.drainedInputs()).noneMatch(index -> copies.copies(index) > 0);
@@ -27,11 +23,12 @@ final class LateOutput {
         return differences.count(history.periods().size() - 1, kind) > 0 ? List.of(hint(history)) : List.of();
     }
 
-    private static String sentence(History history) {
+    static Finding hint(History history) {
         long delayMs =
                 history.last(Entry.Feed.class).map(Entry.Feed::outputDelayMs).orElse(FORMER_DELAY_MS);
-        return "If output can follow its " + (history.hasHttpInput() ? "response" : "commit") + " by more than "
-                + BigDecimal.valueOf(delayMs, 3).stripTrailingZeros().toPlainString()
-                + " s, as with an outbox that is polled rarely, increase --output-delay.";
+        return new Finding.Guess(
+                "If output can follow its " + (history.hasHttpInput() ? "response" : "commit") + " by more than "
+                        + BigDecimal.valueOf(delayMs, 3).stripTrailingZeros().toPlainString()
+                        + " s, as with an outbox that is polled rarely, increase --output-delay.");
     }
 }

@@ -30,7 +30,7 @@ final class MissingRecords {
 
     MissingRecords(History history, IdCopies copies) {
         this.copies = copies;
-        isReread = history.last(Entry.Reread.class).isPresent();
+        isReread = history.has(Entry.Reread.class);
         if (IntStream.range(0, history.drainedInputs()).allMatch(index -> copies.copies(index) > 0)) {
             return;
         }

@@ -17,27 +17,12 @@ import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.input.TemplateInput;
 
 /** Checks the order of the output within each key. Repeating a run of records is allowed. */
-public final class OrderCheck implements HistoryCheck {
+public final class OrderCheck {
     /**
      * @param late the input records that first appeared after a later one of their key
      * @param repeatedLast those that were repeated after a later one, which wasn't repeated in turn
      */
     public record Misplaced(Set<Integer> late, Set<Integer> repeatedLast) {}
-
-    public static Misplaced findMisplaced(History history) {
-        return history.header.keys().isEmpty() ? new Misplaced(Set.of(), Set.of()) : new Sequences(history).misplaced;
-    }
-
-    @Override
-    public List<Finding> check(History history) {
-        if (history.header.keys().isEmpty()) {
-            return history.header.compare() == Compare.IDS && !history.header.faultless()
-                    ? List.of(new Finding.Untested(
-                            "The order within a key. Add --keys 3, which needs {id} in the value."))
-                    : List.of();
-        }
-        return history.all(Entry.PeriodEnd.class).isEmpty() ? List.of() : new Sequences(history).report();
-    }
 
     /** Kafka orders records only within a partition, so each key has a sequence in each place. */
     private record Place(String name, String key) {}
@@ -49,142 +34,152 @@ public final class OrderCheck implements HistoryCheck {
         int lastPeriod;
     }
 
-    private static final class Sequences {
-        final Misplaced misplaced = new Misplaced(new HashSet<>(), new HashSet<>());
+    private final Misplaced misplaced = new Misplaced(new HashSet<>(), new HashSet<>());
 
-        private final History history;
-        private final int keys;
-        private final Map<Place, Sequence> sequences = new LinkedHashMap<>();
-        private final Set<Integer> periods = new TreeSet<>();
-        private final List<Finding> findings = new ArrayList<>();
-        private long late;
-        private long checked;
+    private final History history;
+    private final int keys;
+    private final Map<Place, Sequence> sequences = new LinkedHashMap<>();
+    private final Set<Integer> periods = new TreeSet<>();
+    private final List<Finding> findings = new ArrayList<>();
+    private long late;
+    private long checked;
 
-        Sequences(History history) {
-            this.history = history;
-            keys = history.header.keys().orElseThrow();
-            TopicOutput.forEach(history, (record, period) -> {
-                if (history.roles.of(record.topic()) != OutputRoles.Role.DEAD_LETTERS
-                        || history.roles.wasUsedWithoutFault(record.topic())) {
-                    add(record.topicPartition().toString(), record.input(), period);
-                }
-            });
-            history.last(Entry.SinkOrder.class)
-                    .ifPresent(order -> order.inputs()
-                            .forEach(index -> add(Entry.Header.SINK, index, history.periodOfInput(index).number)));
-            sequences.values().forEach(this::noteOldEnding);
+    private OrderCheck(History history) {
+        this.history = history;
+        keys = history.header.keys().orElseThrow();
+        TopicOutput.forEach(history, (record, period) -> {
+            if (history.roles.of(record.topic()) != OutputRoles.Role.DEAD_LETTERS
+                    || history.roles.wasUsedWithoutFault(record.topic())) {
+                add(record.topicPartition().toString(), record.input(), period);
+            }
+        });
+        history.last(Entry.SinkOrder.class)
+                .ifPresent(order -> order.inputs()
+                        .forEach(index -> add(Entry.Header.SINK, index, history.periodOfInput(index).number)));
+        sequences.values().forEach(this::noteOldEnding);
+    }
+
+    public static Misplaced findMisplaced(History history) {
+        return history.header.keys().isEmpty() ? new Misplaced(Set.of(), Set.of()) : new OrderCheck(history).misplaced;
+    }
+
+    static List<Finding> check(History history) {
+        if (history.header.keys().isEmpty()) {
+            return history.header.compare() == Compare.IDS && !history.header.faultless()
+                    ? List.of(new Finding.Untested(
+                            "The order within a key. Add --keys 3, which needs {id} in the value."))
+                    : List.of();
+        }
+        return !history.has(Entry.PeriodEnd.class) ? List.of() : new OrderCheck(history).report();
+    }
+
+    private void add(String name, int index, int period) {
+        // A request that wasn't accepted may take effect at any later time.
+        boolean isUnordered = history.hasHttpInput() && !history.inputs.isAcknowledged(index);
+        if (!history.inputs.has(index) || history.exemptions.isUnchecked(index) || isUnordered) {
+            return;
         }
 
-        private void add(String name, int index, int period) {
-            // A request that wasn't accepted may take effect at any later time.
-            boolean isUnordered = history.hasHttpInput() && !history.inputs.isAcknowledged(index);
-            if (!history.inputs.has(index) || history.exemptions.isUnchecked(index) || isUnordered) {
-                return;
+        Place place = new Place(name, TemplateInput.keyName(index, keys));
+        Sequence sequence = sequences.computeIfAbsent(place, unused -> new Sequence());
+        if (!sequence.seen.get(index / keys)) {
+            sequence.seen.set(index / keys);
+            checked++;
+            if (index < sequence.newest && late++ == 0) {
+                findings.add(new Finding.Cause(
+                        period,
+                        "For " + place.key + ", ID " + id(index) + " first appeared in " + name + " after the later ID "
+                                + id(sequence.newest) + "." + adviceFor(place, period)));
             }
-
-            Place place = new Place(name, TemplateInput.keyName(index, keys));
-            Sequence sequence = sequences.computeIfAbsent(place, unused -> new Sequence());
-            if (!sequence.seen.get(index / keys)) {
-                sequence.seen.set(index / keys);
-                checked++;
-                if (index < sequence.newest && late++ == 0) {
-                    findings.add(new Finding.Cause(
-                            period,
-                            "For " + place.key + ", ID " + id(index) + " first appeared in " + name
-                                    + " after the later ID " + id(sequence.newest) + "." + adviceFor(place, period)));
-                }
-                if (index < sequence.newest) {
-                    periods.add(period);
-                    misplaced.late.add(index);
-                } else {
-                    noteOldEnding(sequence);
-                }
-            }
-            sequence.newest = Math.max(sequence.newest, index);
-            sequence.last = index;
-            sequence.lastPeriod = period;
-        }
-
-        private void noteOldEnding(Sequence sequence) {
-            if (sequence.last < sequence.newest) {
-                misplaced.repeatedLast.add(sequence.last);
+            if (index < sequence.newest) {
+                periods.add(period);
+                misplaced.late.add(index);
+            } else {
+                noteOldEnding(sequence);
             }
         }
+        sequence.newest = Math.max(sequence.newest, index);
+        sequence.last = index;
+        sequence.lastPeriod = period;
+    }
 
-        private String id(int index) {
-            return history.inputs.id(index);
+    private void noteOldEnding(Sequence sequence) {
+        if (sequence.last < sequence.newest) {
+            misplaced.repeatedLast.add(sequence.last);
         }
+    }
 
-        /** If the order was right without a fault, the command does that already. */
-        private static String adviceFor(Place place, int period) {
-            return place.name.equals(Entry.Header.SINK) && period == 0
-                    ? " The output command must print the rows in the order in which they were stored."
-                    : "";
-        }
+    private String id(int index) {
+        return history.inputs.id(index);
+    }
 
-        List<Finding> report() {
-            if (late > 0) {
-                findings.add(new Finding.Failure(
-                        Quantity.of(late) + " of " + Quantity.of(checked)
-                                + " records first appeared after a later record of their key.",
-                        periods));
-                periods.forEach(period -> findings.add(new Finding.RowNote(period, "out of order")));
-            }
-            findings.add(new Finding.Field("reordered", late));
+    /** If the order was right without a fault, the command does that already. */
+    private static String adviceFor(Place place, int period) {
+        return place.name.equals(Entry.Header.SINK) && period == 0
+                ? " The output command must print the rows in the order in which they were stored."
+                : "";
+    }
 
-            // An aborted run may have ended while the application was repeating records.
-            if (history.isComplete()) {
-                reportOldEndings();
-            }
-            reportGapsInCoverage();
-            return findings;
-        }
-
-        private void reportOldEndings() {
-            List<Place> stale = sequences.keySet().stream()
-                    .filter(place -> sequences.get(place).last < sequences.get(place).newest)
-                    .toList();
-            if (stale.isEmpty()) {
-                return;
-            }
-
-            Sequence first = sequences.get(stale.get(0));
-            findings.add(new Finding.Cause(
-                    first.lastPeriod,
-                    "In " + stale.get(0).name + ", " + stale.get(0).key + " ends with ID " + id(first.last)
-                            + ", although ID " + id(first.newest) + " is newer."));
+    private List<Finding> report() {
+        if (late > 0) {
             findings.add(new Finding.Failure(
-                    stale.stream().map(Place::key).distinct().count() + " of " + Quantity.of(keys, "key")
-                            + " ended with an old record.",
-                    stale.stream().map(place -> sequences.get(place).lastPeriod).collect(Collectors.toSet())));
+                    Quantity.of(late) + " of " + Quantity.of(checked)
+                            + " records first appeared after a later record of their key.",
+                    periods));
+            periods.forEach(period -> findings.add(new Finding.RowNote(period, "out of order")));
+        }
+        findings.add(new Finding.Field("reordered", late));
+
+        // An aborted run may have ended while the application was repeating records.
+        if (history.isComplete()) {
+            reportOldEndings();
+        }
+        reportGapsInCoverage();
+        return findings;
+    }
+
+    private void reportOldEndings() {
+        List<Place> stale = sequences.keySet().stream()
+                .filter(place -> sequences.get(place).last < sequences.get(place).newest)
+                .toList();
+        if (stale.isEmpty()) {
+            return;
         }
 
-        private void reportGapsInCoverage() {
-            Map<String, Long> partitionsByKey = sequences.keySet().stream()
-                    .filter(place -> !place.name.equals(Entry.Header.SINK))
-                    .collect(Collectors.groupingBy(
-                            place -> place.key + " in " + place.name.substring(0, place.name.lastIndexOf('-')),
-                            LinkedHashMap::new,
-                            Collectors.counting()));
-            partitionsByKey.keySet().stream()
-                    .filter(key -> partitionsByKey.get(key) > 1)
-                    .findFirst()
-                    .ifPresent(key -> findings.add(
-                            new Finding.Doubt("The records of " + key + " are in several partitions, so they have no"
-                                    + " order. Write the output with the input's key, or remove --keys.")));
+        Sequence first = sequences.get(stale.get(0));
+        findings.add(new Finding.Cause(
+                first.lastPeriod,
+                "In " + stale.get(0).name + ", " + stale.get(0).key + " ends with ID " + id(first.last)
+                        + ", although ID " + id(first.newest) + " is newer."));
+        findings.add(new Finding.Failure(
+                stale.stream().map(Place::key).distinct().count() + " of " + Quantity.of(keys, "key")
+                        + " ended with an old record.",
+                stale.stream().map(place -> sequences.get(place).lastPeriod).collect(Collectors.toSet())));
+    }
 
-            if (history.isComplete()
-                    && history.header.sink()
-                    && history.last(Entry.SinkOrder.class).isEmpty()) {
-                findings.add(new Finding.Doubt(
-                        "Each instance has its own sink, so the order of the records is unknown. Use one"
-                                + " sink for all instances, or remove --keys."));
-            } else if (history.isComplete()
-                    && history.header.compare() != Compare.FINAL_VALUES
-                    && sequences.values().stream().noneMatch(sequence -> sequence.seen.cardinality() > 1)) {
-                findings.add(new Finding.Doubt(
-                        "The order couldn't be checked, because no key has two output records with an ID."));
-            }
+    private void reportGapsInCoverage() {
+        Map<String, Long> partitionsByKey = sequences.keySet().stream()
+                .filter(place -> !place.name.equals(Entry.Header.SINK))
+                .collect(Collectors.groupingBy(
+                        place -> place.key + " in " + place.name.substring(0, place.name.lastIndexOf('-')),
+                        LinkedHashMap::new,
+                        Collectors.counting()));
+        partitionsByKey.keySet().stream()
+                .filter(key -> partitionsByKey.get(key) > 1)
+                .findFirst()
+                .ifPresent(key -> findings.add(
+                        new Finding.Doubt("The records of " + key + " are in several partitions, so they have no"
+                                + " order. Write the output with the input's key, or remove --keys.")));
+
+        if (history.isComplete() && history.header.sink() && !history.has(Entry.SinkOrder.class)) {
+            findings.add(
+                    new Finding.Doubt("Each instance has its own sink, so the order of the records is unknown. Use one"
+                            + " sink for all instances, or remove --keys."));
+        } else if (history.isComplete()
+                && history.header.compare() != Compare.FINAL_VALUES
+                && sequences.values().stream().noneMatch(sequence -> sequence.seen.cardinality() > 1)) {
+            findings.add(new Finding.Doubt(
+                    "The order couldn't be checked, because no key has two output records with an ID."));
         }
     }
 }

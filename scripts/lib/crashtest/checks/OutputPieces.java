@@ -37,8 +37,7 @@ final class OutputPieces {
         faultlessInputs = history.all(Entry.PeriodEnd.class).get(0).inputs();
         Period first = history.periods().get(0);
         hasRedeliveries = history.header.compare() == Compare.IDS
-                && !(first.all(Entry.Eviction.class).isEmpty()
-                        && first.all(Entry.Instance.class).isEmpty());
+                && (first.has(Entry.Eviction.class) || first.has(Entry.Instance.class));
         TopicOutput.forEach(history, (record, period) -> {
             // A tombstone deletes the final value of its key, so nothing would be left to lose.
             if (record.value().isEmpty() && history.header.compare() == Compare.FINAL_VALUES) {

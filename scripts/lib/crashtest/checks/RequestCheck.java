@@ -31,7 +31,7 @@ public final class RequestCheck implements HistoryCheck {
 
     @Override
     public List<Finding> check(History history) {
-        if (!history.hasHttpInput() || history.all(Entry.PeriodEnd.class).isEmpty()) {
+        if (!history.hasHttpInput() || !history.has(Entry.PeriodEnd.class)) {
             return List.of();
         }
 

@@ -38,7 +38,7 @@ record RowStories(History history, IdCopies copies) {
             int[] repeated = differences.inputs(period.number, Differences.Kind.DUPLICATED);
             if (history.header.guarantee().forbidsDuplicates()
                     && isUntold(period, repeated)
-                    && period.all(Entry.Eviction.class).isEmpty()) {
+                    && !period.has(Entry.Eviction.class)) {
                 causes.add(tell(period, repeated[0], "was repeated" + placeOf(repeated[0]), Diagnosis::ofDuplicate));
             }
         }

@@ -32,32 +32,28 @@ public final class StallCheck implements HistoryCheck {
         }
 
         int period = history.periods().size() - 1;
-        if (history.hasHttpInput()) {
-            return List.of(
-                    new Finding.Failure(description, Set.of(period)),
-                    new Finding.RowNote(period, stall.kind() == StallKind.CRASH_LOOP ? "crash loop" : "stalled"),
-                    new Finding.Cause(period, "Kafka was healthy and no fault was active. " + adviceFor(stall)),
-                    new Finding.Field("stall", new EventFields().with("unhandled", stall.unhandled())));
+        EventFields place = new EventFields();
+        String cause = "Kafka was healthy and no fault was active";
+        if (!history.hasHttpInput()) {
+            int index = stall.input();
+            place.with("topic", history.inputs.partition(index).topic())
+                    .with("partition", history.inputs.partition(index).partition())
+                    .with("offset", history.inputs.offset(index))
+                    .with("id", history.inputs.id(index));
+            cause += ", but the application neither committed nor wrote " + Quantity.of(stall.unhandled(), "record");
         }
 
-        int index = stall.input();
-        EventFields place = new EventFields()
-                .with("topic", history.inputs.partition(index).topic())
-                .with("partition", history.inputs.partition(index).partition())
-                .with("offset", history.inputs.offset(index))
-                .with("id", history.inputs.id(index))
-                .with("unhandled", stall.unhandled());
         return List.of(
                 new Finding.Failure(description, Set.of(period)),
                 new Finding.RowNote(period, stall.kind() == StallKind.CRASH_LOOP ? "crash loop" : "stalled"),
-                new Finding.Cause(period, explain(stall)),
-                new Finding.Field("stall", place));
+                new Finding.Cause(period, cause + ". " + adviceFor(stall)),
+                new Finding.Field("stall", place.with("unhandled", stall.unhandled())));
     }
 
     private static Optional<Entry.Stall> first(History history) {
         return history.all(Entry.Stall.class).stream()
                 .findFirst()
-                .filter(stall -> stall.kind().isGeneral())
+                .filter(stall -> stall.kind() != StallKind.BAD_RECORD)
                 .map(stall -> recognizeCrashLoop(history, stall));
     }
 
@@ -159,12 +155,6 @@ public final class StallCheck implements HistoryCheck {
                 signs.contains(entry.getClass())
                         && !(entry instanceof Entry.Output output && output.input() == Entry.NO_INPUT)));
         return isFound.get();
-    }
-
-    private static String explain(Entry.Stall stall) {
-        String unhandled = "Kafka was healthy and no fault was active, but the application neither committed nor wrote "
-                + Quantity.of(stall.unhandled(), "record") + ".";
-        return unhandled + " " + adviceFor(stall);
     }
 
     private static String adviceFor(Entry.Stall stall) {

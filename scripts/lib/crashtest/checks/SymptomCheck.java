@@ -24,7 +24,7 @@ final class SymptomCheck implements HistoryCheck {
         if (history.periods().size() <= 1) {
             clues.addAll(Clues.aboutPorts(symptoms));
         }
-        if (history.all(Entry.PeriodEnd.class).isEmpty()) {
+        if (!history.has(Entry.PeriodEnd.class)) {
             symptoms.unusedDependencies().forEach(name -> clues.add(Clues.aboutUnused(name)));
         }
         return clues;

@@ -1,7 +1,5 @@
 package scripts.lib.crashtest.history;
 
-import java.util.Locale;
-
 /** The ways to decide whether an application's output is right. */
 public enum Compare {
     IDS,
@@ -10,6 +8,6 @@ public enum Compare {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWords.of(this);
     }
 }

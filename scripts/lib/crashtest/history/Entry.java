@@ -220,11 +220,7 @@ public interface Entry {
         /** The application accepts no HTTP request. */
         REJECTS,
         /** Records remain in a topic that the application both writes and reads. */
-        INTERMEDIATE_TOPIC;
-
-        public boolean isGeneral() {
-            return this != BAD_RECORD;
-        }
+        INTERMEDIATE_TOPIC
     }
 
     /**

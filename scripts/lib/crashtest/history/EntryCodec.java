@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,13 +64,9 @@ public final class EntryCodec {
             return optional;
         }
         if (value instanceof Enum<?> constant) {
-            return Optional.of(nameOf(constant));
+            return Optional.of(EnumWords.of(constant));
         }
         return Optional.of(value instanceof Instant ? value.toString() : value);
-    }
-
-    private static String nameOf(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Throws IOException unless the line is a valid entry. */
@@ -105,10 +100,7 @@ public final class EntryCodec {
 
         Class<?> plain = (Class<?>) type;
         if (plain.isEnum()) {
-            return Stream.of(plain.getEnumConstants())
-                    .filter(constant -> nameOf((Enum<?>) constant).equals(value))
-                    .findFirst()
-                    .orElseThrow();
+            return EnumWords.find((Enum<?>[]) plain.getEnumConstants(), value).orElseThrow();
         }
         return (plain == int.class ? Integer.class : plain).cast(Objects.requireNonNull(value));
     }

@@ -102,6 +102,10 @@ public final class History {
         return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    public boolean has(Class<? extends Entry> kind) {
+        return entries.stream().anyMatch(kind::isInstance);
+    }
+
     public <T extends Entry> Optional<T> last(Class<T> kind) {
         return all(kind).stream().reduce((first, second) -> second);
     }
@@ -137,14 +141,20 @@ public final class History {
         return all(Entry.Fault.class).stream().map(Entry.Fault::kind).anyMatch(List.of(kinds)::contains);
     }
 
+    public boolean hasFaultOn(Entry.FaultTarget target) {
+        return all(Entry.Fault.class).stream().anyMatch(fault -> fault.target() == target);
+    }
+
     public boolean isMirrored() {
         return last(Entry.Mirrored.class).isPresent();
     }
 
     public boolean isComplete() {
-        return last(Entry.End.class)
-                .filter(end -> end.ending() == Entry.Ending.COMPLETE)
-                .isPresent();
+        return hasEnded(Entry.Ending.COMPLETE);
+    }
+
+    public boolean hasEnded(Entry.Ending ending) {
+        return last(Entry.End.class).filter(end -> end.ending() == ending).isPresent();
     }
 
     /** Visits every entry with the number of its period. An entry between two periods belongs to the later one. */

@@ -38,6 +38,10 @@ public final class Period {
         return all(Entry.PeriodEnd.class).stream().findFirst();
     }
 
+    public boolean has(Class<? extends Entry> kind) {
+        return entries.stream().anyMatch(kind::isInstance);
+    }
+
     public List<Entry.Fault> faults() {
         return all(Entry.Fault.class);
     }

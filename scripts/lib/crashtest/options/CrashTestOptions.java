@@ -1,5 +1,7 @@
 package scripts.lib.crashtest.options;
 
+import static scripts.lib.crashtest.options.Usage.require;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -335,8 +337,7 @@ public final class CrashTestOptions {
                 "--compare final-values doesn't work with --input-url, because a request without a response may or may"
                         + " not count. Use --compare ids or --compare records.");
         require(
-                launcher.container.isEmpty()
-                        || launcher.container.get().sharesHostNetwork()
+                launcher.sharesHostNetwork()
                         || launcher.container
                                 .get()
                                 .command
@@ -433,7 +434,7 @@ public final class CrashTestOptions {
 
         require(instances == 1, "--listen works only with one instance, because each instance needs its own port.");
         require(
-                launcher.container.isEmpty() || launcher.container.get().sharesHostNetwork(),
+                launcher.sharesHostNetwork(),
                 "Inside a container, localhost is the container itself. For --listen, add '--network host'.");
         try (ServerSocket socket = new ServerSocket()) {
             LocalPorts.requireUnanswered(listenPort);
@@ -468,11 +469,5 @@ public final class CrashTestOptions {
                 "--compare " + compare
                         + " runs the application again, which needs an empty sink. Empty it with --setup, or"
                         + " keep it in {state} and use that placeholder in --output-command.");
-    }
-
-    private static void require(boolean condition, String problem) {
-        if (!condition) {
-            throw new Cli.Exit(Cli.USAGE, problem);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package scripts.lib.crashtest.options;
 
+import static scripts.lib.crashtest.options.Usage.require;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,11 +189,5 @@ public final class InputOptions {
 
     public String firstFile() {
         return sources.get(0).value(InputSource.FILE).orElse("the input");
-    }
-
-    private static void require(boolean condition, String problem) {
-        if (!condition) {
-            throw new Cli.Exit(Cli.USAGE, problem);
-        }
     }
 }

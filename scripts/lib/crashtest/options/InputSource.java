@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.options;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static scripts.lib.crashtest.options.Usage.require;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,9 +75,9 @@ final class InputSource {
     }
 
     private void add(Typed option) {
-        if (!option.name().equals(HEADER) && has(option.name())) {
-            throw usage(option.name() + " appears twice for " + name() + ". Put each one after its own --input.");
-        }
+        require(
+                option.name().equals(HEADER) || !has(option.name()),
+                option.name() + " appears twice for " + name() + ". Put each one after its own --input.");
         details.add(option);
     }
 
@@ -148,18 +149,20 @@ final class InputSource {
     /** If the IDs repeat, the records are paired by their order. */
     private IntFunction<AppRecord> pair(InputRecords first, InputRecords own) {
         String file = value(FILE).orElseThrow();
-        if (own.limit() != first.limit()) {
-            throw usage(file + " must have one record for each record of the first input, or templates with {id}. For a"
-                    + " table, use --preload.");
-        }
+        require(
+                own.limit() == first.limit(),
+                file + " must have one record for each record of the first input, or templates with {id}. For a"
+                        + " table, use --preload.");
         if (first.repeatedId().isPresent()) {
             return own::get;
         }
 
         for (int index = 0; index < first.limit(); index++) {
             if (own.indexOf(first.id(index)) == InputRecords.NOT_FOUND) {
-                throw usage(file + " has no record with the ID '" + first.id(index)
-                        + "', but the records of a join must share their IDs. For a table, use --preload.");
+                throw new Cli.Exit(
+                        Cli.USAGE,
+                        file + " has no record with the ID '" + first.id(index)
+                                + "', but the records of a join must share their IDs. For a table, use --preload.");
             }
         }
         return index -> own.get(own.indexOf(first.id(index)));
@@ -167,15 +170,13 @@ final class InputSource {
 
     InputPlan.Preload toPreload(Consumer<String> remarks) {
         String[] parts = head.value().orElseThrow().split("=", 2);
-        if (parts.length < 2 || parts[1].isEmpty()) {
-            throw usage("--preload needs TOPIC=FILE, as in customers=customers.txt.");
-        }
+        require(parts.length == 2 && !parts[1].isEmpty(), "--preload needs TOPIC=FILE, as in customers=customers.txt.");
 
         InputFile file = InputFile.read(Path.of(parts[1]));
         file.warning().ifPresent(remarks);
-        if (file.records().stream().anyMatch(Template::hasId)) {
-            throw usage(parts[1] + " contains {id}, but preloaded records have no IDs. For a join, repeat --input.");
-        }
+        require(
+                file.records().stream().noneMatch(Template::hasId),
+                parts[1] + " contains {id}, but preloaded records have no IDs. For a join, repeat --input.");
         return new InputPlan.Preload(
                 name(),
                 file.records(),
@@ -201,17 +202,17 @@ final class InputSource {
 
     /** Templates have the key and the headers from the options. The records of a file don't have them yet. */
     private InputFile read(Consumer<String> remarks) {
-        if (has(VALUE) && has(FILE)) {
-            throw usage("Use either --input-value or --input-file, not both.");
-        }
+        require(!has(VALUE) || !has(FILE), "Use either --input-value or --input-file, not both.");
 
         InputFile read = has(FILE) ? InputFile.read(Path.of(value(FILE).orElseThrow())) : fromValue();
         read.warning().ifPresent(remarks);
         size = read.records().size();
         if (!areTemplates(read)) {
             if (read.records().stream().anyMatch(Template::hasId)) {
-                throw usage("Only some records in " + value(FILE).orElseThrow()
-                        + " contain {id}. Use it in all or in none.");
+                throw new Cli.Exit(
+                        Cli.USAGE,
+                        "Only some records in " + value(FILE).orElseThrow()
+                                + " contain {id}. Use it in all or in none.");
             }
             return read;
         }
@@ -232,9 +233,9 @@ final class InputSource {
         String value = value(VALUE).orElse(TemplateInput.DEFAULT_VALUE);
         Stream<String> places = Stream.of(Stream.of(value), values(KEY), values(HEADER), head.value().stream())
                 .flatMap(texts -> texts);
-        if (places.noneMatch(Template::hasId)) {
-            throw usage("--input-value must contain {id} or {uuid}, as in '" + TemplateInput.DEFAULT_VALUE + "'.");
-        }
+        require(
+                places.anyMatch(Template::hasId),
+                "--input-value must contain {id} or {uuid}, as in '" + TemplateInput.DEFAULT_VALUE + "'.");
         return new InputFile(
                 List.of(new AppRecord(null, value.getBytes(UTF_8), new RecordHeaders())), true, Optional.empty());
     }
@@ -243,9 +244,9 @@ final class InputSource {
         Headers headers = new RecordHeaders(record.headers().toArray());
         values(HEADER).forEach(text -> {
             String[] parts = text.split(":", 2);
-            if (parts.length < 2 || parts[0].isBlank()) {
-                throw usage("--input-header needs NAME:VALUE, as in 'event-type: OrderCreated'.");
-            }
+            require(
+                    parts.length == 2 && !parts[0].isBlank(),
+                    "--input-header needs NAME:VALUE, as in 'event-type: OrderCreated'.");
             headers.remove(parts[0].strip())
                     .add(parts[0].strip(), parts[1].strip().getBytes(UTF_8));
         });
@@ -258,9 +259,5 @@ final class InputSource {
                         .orElse(null)
                 : record.key();
         return new AppRecord(key, record.value(), headers);
-    }
-
-    private static Cli.Exit usage(String problem) {
-        return new Cli.Exit(Cli.USAGE, problem);
     }
 }

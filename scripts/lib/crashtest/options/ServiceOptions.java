@@ -1,5 +1,7 @@
 package scripts.lib.crashtest.options;
 
+import static scripts.lib.crashtest.options.Usage.require;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -68,15 +70,11 @@ final class ServiceOptions {
 
     /** Throws {@link Cli.Exit} if an option is invalid, or if a server that should already run doesn't. */
     ServiceSetup toSetup(InputPlan plan, AppCommand application) throws IOException, InterruptedException {
-        if (setupCommand != null && setupCommand.isBlank()) {
-            throw new Cli.Exit(Cli.USAGE, "--setup is empty. Specify a shell command.");
-        }
+        require(setupCommand == null || !setupCommand.isBlank(), "--setup is empty. Specify a shell command.");
 
         List<Launcher> launchers = new ArrayList<>();
         for (String line : companions) {
-            if (line.isBlank()) {
-                throw new Cli.Exit(Cli.USAGE, "--companion is empty. Specify a shell command.");
-            }
+            require(!line.isBlank(), "--companion is empty. Specify a shell command.");
             launchers.add(new Launcher(List.of(line)));
         }
 
@@ -102,13 +100,10 @@ final class ServiceOptions {
                 && (application.mentions("{registry") || new AppCommand(companions).mentions("{registry}"));
         boolean isUsed =
                 registry == null ? isMentioned || plan.hasSchema() || outputSchema != null : !registry.equals(NONE);
-        if (isUsed && isNameTaken) {
-            throw new Cli.Exit(
-                    Cli.USAGE, "A dependency has the name 'registry'. Pass that server's URL to --registry instead.");
-        }
-        if (!isUsed && isMentioned) {
-            throw new Cli.Exit(Cli.USAGE, "The command contains {registry}, which has no value with --registry none.");
-        }
+        require(
+                !isUsed || !isNameTaken,
+                "A dependency has the name 'registry'. Pass that server's URL to --registry instead.");
+        require(isUsed || !isMentioned, "The command contains {registry}, which has no value with --registry none.");
 
         Optional<URI> url = Optional.ofNullable(registry)
                 .filter(value -> !value.equals(BUILT_IN) && !value.equals(NONE))

@@ -42,8 +42,7 @@ public final class CrashReport extends RunReport {
         result.remarks()
                 .log()
                 .filter(log -> !log.isEmpty())
-                .ifPresent(
-                        log -> paragraphs.add(log.stream().map(Cli::printable).collect(Collectors.joining("\n"))));
+                .ifPresent(log -> paragraphs.add(ResultTexts.printable(log)));
 
         if (ResultTexts.table(result).size() > 1) {
             paragraphs.add(table(result)

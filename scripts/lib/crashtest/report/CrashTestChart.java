@@ -3,10 +3,10 @@ package scripts.lib.crashtest.report;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.checks.verdict.Quantity;
 
 /** Draws a crash test's input, output, lag and instances on one time axis, as SVG. */
 final class CrashTestChart {
@@ -93,7 +93,7 @@ final class CrashTestChart {
 
     private void drawScale(String name, long most, int top, int base) {
         svg.add(Svg.line("axis", LEFT, base, RIGHT, base))
-                .add(Svg.text(String.format(Locale.ROOT, "%,d", most), LEFT - 6, top + TEXT_HEIGHT / 2, "end"))
+                .add(Svg.text(Quantity.of(most), LEFT - 6, top + TEXT_HEIGHT / 2, "end"))
                 .add(Svg.text(name, LEFT - 6, (top + base + TEXT_HEIGHT) / 2, "end"))
                 .add(Svg.text("0", LEFT - 6, base, "end"));
     }

@@ -1,9 +1,7 @@
 package scripts.lib.crashtest.report;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import scripts.lib.analysis.report.Html;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 
 /** Renders the HTML report of a crash test. The page has no script. */
@@ -116,6 +114,6 @@ final class CrashTestPage {
     }
 
     private static Html preformatted(List<String> lines) {
-        return Html.of("pre", lines.stream().map(Cli::printable).collect(Collectors.joining("\n")));
+        return Html.of("pre", ResultTexts.printable(lines));
     }
 }

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.report.Html;
 import scripts.lib.checks.verdict.Quantity;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.checks.Explanation;
@@ -30,16 +29,12 @@ final class FindingTexts {
         Story story = finding.story().get();
         return Stream.of(
                         Stream.of(wrap.apply(story.headline())),
-                        Stream.of(lines(alignedLines(story))),
+                        Stream.of(ResultTexts.printable(alignedLines(story))),
                         sentences(finding).stream().map(wrap),
-                        Stream.of(lines(logLines(finding))))
+                        Stream.of(ResultTexts.printable(logLines(finding))))
                 .flatMap(paragraphs -> paragraphs)
                 .filter(paragraph -> !paragraph.isEmpty())
                 .collect(Collectors.joining("\n\n"));
-    }
-
-    private static String lines(List<String> lines) {
-        return lines.stream().map(Cli::printable).collect(Collectors.joining("\n"));
     }
 
     private static List<String> alignedLines(Story story) {
@@ -98,7 +93,9 @@ final class FindingTexts {
                 .add(Html.of("h2", story.headline()))
                 .add(table);
         sentences(finding).forEach(sentence -> section.add(Html.of("p", Invocation.adapt(sentence))));
-        return logLines(finding).isEmpty() ? section : section.add(Html.of("pre", lines(logLines(finding))));
+        return logLines(finding).isEmpty()
+                ? section
+                : section.add(Html.of("pre", ResultTexts.printable(logLines(finding))));
     }
 
     private static Html toHtml(Story.Line line) {

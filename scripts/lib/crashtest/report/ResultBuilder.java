@@ -88,8 +88,7 @@ public final class ResultBuilder {
 
     /** Returns true if the application may not have worked at all, or has stopped working. */
     private boolean needsDiagnosis() {
-        return judgement.result() == Verdict.Result.INCOMPLETE
-                || !history.all(Entry.Stall.class).isEmpty();
+        return judgement.result() == Verdict.Result.INCOMPLETE || history.has(Entry.Stall.class);
     }
 
     private List<Explanation> findings() {

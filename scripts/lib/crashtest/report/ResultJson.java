@@ -15,11 +15,10 @@ import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.checks.Explanation;
 import scripts.lib.crashtest.history.Compare;
+import scripts.lib.crashtest.history.EnumWords;
 
 /** Writes a result as the fields of the crash-test-verdict event. It reads them only for a run without a history. */
 public final class ResultJson {
-    private static final Map<Differences.Kind, String> COUNT_FIELDS = new EnumMap<>(Map.of(
-            Differences.Kind.LOST, "lost", Differences.Kind.DUPLICATED, "duplicated", Differences.Kind.WRONG, "wrong"));
     private static final Map<Differences.Kind, String> EXAMPLE_FIELDS = Map.of(
             Differences.Kind.LOST,
             "firstLost",
@@ -37,7 +36,7 @@ public final class ResultJson {
                 .with("compare", result.rules().compare().toString())
                 .with("guarantee", result.rules().guarantee().toString())
                 .with("input", result.inputs());
-        result.differences().forEach((kind, tally) -> json.with(COUNT_FIELDS.get(kind), tally.total()));
+        result.differences().forEach((kind, tally) -> json.with(EnumWords.of(kind), tally.total()));
         result.differences().forEach((kind, tally) -> json.with(EXAMPLE_FIELDS.get(kind), tally.examples()));
         json.with("faults", result.rows().stream().map(ResultJson::write).toList())
                 .with(
@@ -76,7 +75,7 @@ public final class ResultJson {
             json.with("at", times.injections().stream().map(Instant::toString).toList());
             times.to().ifPresent(to -> json.with("to", to.toString()));
         });
-        row.counts().forEach((kind, count) -> json.with(COUNT_FIELDS.get(kind), count));
+        row.counts().forEach((kind, count) -> json.with(EnumWords.of(kind), count));
         row.times().flatMap(CrashResult.Times::recoveryMs).ifPresent(ms -> json.with("recoveryMs", ms));
         return row.note().isEmpty() ? json : json.with("note", row.note());
     }
@@ -155,8 +154,9 @@ public final class ResultJson {
 
     private static Map<Differences.Kind, Long> readCounts(Event json) {
         Map<Differences.Kind, Long> counts = new EnumMap<>(Differences.Kind.class);
-        COUNT_FIELDS.forEach(
-                (kind, name) -> field(json, name).ifPresent(present -> counts.put(kind, json.whole(name))));
+        for (Differences.Kind kind : Differences.Kind.values()) {
+            field(json, EnumWords.of(kind)).ifPresent(name -> counts.put(kind, json.whole(name)));
+        }
         return counts;
     }
 

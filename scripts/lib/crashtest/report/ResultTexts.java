@@ -16,7 +16,7 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.history.Compare;
 
-/** The tables and sentences that the terminal and the HTML report have in common. No text is escaped. */
+/** The tables and sentences that the terminal and the HTML report have in common. Most texts aren't escaped. */
 public final class ResultTexts {
     static final String NOTE_HEADING = "NOTE";
 
@@ -118,11 +118,16 @@ public final class ResultTexts {
                 .orElse(fault.times().flatMap(CrashResult.Times::to).isPresent() ? "" : "unfinished");
     }
 
-    /** Unlike the other texts, these lines are already escaped. */
+    /** These lines are already escaped. */
     static String links(CrashResult result, Path report) {
         return "Report: " + Cli.printable(report)
                 + result.repeatCommand()
                         .map(command -> "\nRepeat: " + Cli.printable(Invocation.adaptCommand(command)))
                         .orElse("");
+    }
+
+    /** Escapes the lines, and joins them. */
+    static String printable(List<String> lines) {
+        return lines.stream().map(Cli::printable).collect(Collectors.joining("\n"));
     }
 }

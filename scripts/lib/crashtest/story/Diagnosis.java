@@ -304,7 +304,7 @@ public final class Diagnosis {
         boolean isOnlyCrash = skip.isEmpty()
                 && !history.hasHttpInput()
                 && trace.has(Restart.class)
-                && period.all(Evidence.Focus.class).isEmpty()
+                && !period.has(Evidence.Focus.class)
                 && period.faults().stream().allMatch(fault -> fault.target() == Entry.FaultTarget.APP);
         if (trace.before(Restart.class::isInstance).isCommitted()
                 && (isOnlyCrash || writeState() == Entry.WriteState.UNACKNOWLEDGED)) {

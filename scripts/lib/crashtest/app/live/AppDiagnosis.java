@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.TcpSockets;
 import scripts.lib.crashtest.app.AppTimeouts;
@@ -144,11 +143,7 @@ final class AppDiagnosis {
             return Optional.of(sign);
         }
 
-        List<String> read = traffic.fetchedPartitions.stream()
-                .map(TopicPartition::topic)
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> read = traffic.fetchedTopics();
         boolean readsDeclaredTopic = setup.plan().topicNames().stream().anyMatch(read::contains)
                 || setup.plan().preloads().stream().anyMatch(table -> read.contains(table.name()));
         return read.isEmpty() || readsDeclaredTopic || !traffic.hasJoinedGroup()

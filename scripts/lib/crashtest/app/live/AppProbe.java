@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.app.live;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -15,9 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.TcpSockets;
 import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.IdleTimer;
 import scripts.lib.crashtest.app.Observation;
@@ -136,9 +135,8 @@ public final class AppProbe {
 
     private List<Integer> findPorts() {
         return session.instances.all().get(0).program().stream()
-                .flatMap(program -> Destinations.socketsOf(program).stream())
-                .filter(TcpSockets.TcpSocket::isListening)
-                .map(socket -> socket.local().getPort())
+                .flatMap(Destinations::listenersOf)
+                .map(InetSocketAddress::getPort)
                 .distinct()
                 .sorted()
                 .toList();
@@ -153,12 +151,9 @@ public final class AppProbe {
 
     /** The topics whose names suggest that the application fills them itself come last. */
     private List<String> readTopics() {
-        return traffic.fetchedPartitions.stream()
-                .map(TopicPartition::topic)
+        return traffic.fetchedTopics().stream()
                 .filter(topic -> !TopicRequests.isInternal(topic))
-                .distinct()
-                .sorted(Comparator.<String, Boolean>comparing(FOLLOW_UP_TOPIC.asMatchPredicate()::test)
-                        .thenComparing(Comparator.naturalOrder()))
+                .sorted(Comparator.comparing(FOLLOW_UP_TOPIC.asMatchPredicate()::test))
                 .toList();
     }
 

@@ -2,13 +2,9 @@ package scripts.lib.crashtest.app.live;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.TcpSockets;
 import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.calls.Hook;
@@ -83,9 +79,7 @@ final class AppStartup {
     private String describeUnreadInput(AppInstance instance, Duration timeout) {
         String problem = instance.explainConnectionProblem();
         if (problem.isEmpty()) {
-            Set<String> topics = traffic.fetchedPartitions.stream()
-                    .map(TopicPartition::topic)
-                    .collect(Collectors.toCollection(TreeSet::new));
+            List<String> topics = traffic.fetchedTopics();
             problem = topics.isEmpty()
                     ? "It connected to the proxy, but fetched no records. Check --input."
                     : "It read from " + String.join(", ", topics) + ". Check --input.";
@@ -104,9 +98,8 @@ final class AppStartup {
 
     private static String describeClosedPort(HttpInput http, AppInstance instance, Duration timeout) {
         List<String> open = instance.program().stream()
-                .flatMap(program -> Destinations.socketsOf(program).stream())
-                .filter(TcpSockets.TcpSocket::isListening)
-                .map(socket -> ServerAddress.of(socket.local()).toString())
+                .flatMap(Destinations::listenersOf)
+                .map(address -> ServerAddress.of(address).toString())
                 .toList();
         return "The application didn't accept connections on " + ServerAddress.of(http.address(instance.number()))
                 + " within " + timeout.toSeconds() + " s."

@@ -174,4 +174,12 @@ final class AppTraffic implements Traffic {
     List<String> inputGroups() {
         return List.copyOf(inputGroups);
     }
+
+    List<String> fetchedTopics() {
+        return fetchedPartitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .toList();
+    }
 }

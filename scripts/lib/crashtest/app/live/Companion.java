@@ -84,9 +84,7 @@ final class Companion implements TrafficObserver {
         Map<String, String> servers = new HashMap<>();
         for (DeclaredDependency declared : setup.services().dependencies()) {
             ServerAddress address = declared.address();
-            if (launcher.container
-                    .filter(container -> !container.sharesHostNetwork())
-                    .isPresent()) {
+            if (!launcher.sharesHostNetwork()) {
                 address = addProxy(new InetSocketAddress(address.host(), address.port()));
             }
             servers.putAll(address.toPlaceholders(declared.name()));

@@ -73,11 +73,12 @@ final class Destinations {
                 .toList());
     }
 
-    static List<TcpSockets.TcpSocket> socketsOf(Program program) {
+    static Stream<InetSocketAddress> listenersOf(Program program) {
         Set<String> inodes = new HashSet<>();
         program.processes(Program.Search.ORPHANS).forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
         return Stream.concat(TcpSockets.find(inodes).stream(), program.isolatedSockets().stream())
-                .toList();
+                .filter(TcpSockets.TcpSocket::isListening)
+                .map(TcpSockets.TcpSocket::local);
     }
 
     private List<InetSocketAddress> selectNew(List<TcpSockets.TcpSocket> sockets) {

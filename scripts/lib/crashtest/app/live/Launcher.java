@@ -37,6 +37,10 @@ public final class Launcher {
         return container.map(ContainerLauncher::access).orElse(ProxyAccess.LOOPBACK);
     }
 
+    public boolean sharesHostNetwork() {
+        return container.map(ContainerLauncher::sharesHostNetwork).orElse(true);
+    }
+
     boolean areConnectionsVisible() {
         return container.map(ContainerLauncher::areConnectionsVisible).orElseGet(TcpSockets::areVisible);
     }

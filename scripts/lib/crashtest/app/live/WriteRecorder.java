@@ -47,19 +47,18 @@ final class WriteRecorder implements ResponseHandler {
             topics.add(name);
             traffic.writtenTopics.add(name);
             traffic.lastWriteAtNanos = System.nanoTime();
-            if (context.setup().outputTopics().contains(name)) {
+            boolean isOutput = context.setup().outputTopics().contains(name);
+            if (isOutput) {
                 traffic.writesWithoutAllAcks |= acks >= 0;
-                for (var data : topic.partitionData()) {
-                    TopicPartition partition = new TopicPartition(name, data.index());
-                    inputsByPartition.put(partition, findInputs(name, (MemoryRecords) data.records()));
-                }
-            } else if (!name.matches(".*-(changelog|repartition)")) {
+            } else if (name.matches(".*-(changelog|repartition)")) {
+                continue;
+            }
+
+            for (var data : topic.partitionData()) {
                 // A record may go to a dead-letter topic that the user hasn't listed.
-                for (var data : topic.partitionData()) {
-                    List<Integer> diverted = findInputs(name, (MemoryRecords) data.records());
-                    if (!diverted.isEmpty()) {
-                        inputsByPartition.put(new TopicPartition(name, data.index()), diverted);
-                    }
+                List<Integer> found = findInputs(name, (MemoryRecords) data.records());
+                if (isOutput || !found.isEmpty()) {
+                    inputsByPartition.put(new TopicPartition(name, data.index()), found);
                 }
             }
         }

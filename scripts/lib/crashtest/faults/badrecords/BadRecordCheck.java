@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.checks.Finding;
-import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.checks.SinkOutput;
 import scripts.lib.crashtest.checks.StallCheck;
 import scripts.lib.crashtest.checks.TopicOutput;
@@ -17,14 +16,34 @@ import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
 
 /** Says what the application did with each bad record. The other checks cover the valid records around it. */
-final class BadRecordCheck implements HistoryCheck {
-    @Override
-    public List<Finding> check(History history) {
-        if (history.all(FedBadRecord.class).isEmpty()) {
+final class BadRecordCheck {
+
+    private final History history;
+    private final Map<Integer, List<String>> destinationsByInput = new HashMap<>();
+
+    /** Output without an ID can only come from a bad record, if the application has none without a fault. */
+    private final Map<Integer, String> unidentifiedByPeriod = new HashMap<>();
+
+    private BadRecordCheck(History history) {
+        this.history = history;
+        TopicOutput.forEach(history, (record, period) -> add(record.input(), record.topic(), period));
+        SinkOutput.forEach(
+                history,
+                (line, period) -> IntStream.range(0, line.change())
+                        .forEach(copy -> add(line.input(), Entry.Header.SINK, period)));
+        history.replay(Entry.Write.class, (write, period) -> {
+            if (write.state().isStored() && !history.roles.isEnd(write.topic())) {
+                write.inputs().forEach(index -> add(index, write.topic(), period));
+            }
+        });
+    }
+
+    static List<Finding> check(History history) {
+        if (!history.has(FedBadRecord.class)) {
             return List.of();
         }
 
-        Fates fates = new Fates(history);
+        BadRecordCheck fates = new BadRecordCheck(history);
         List<Finding> findings = new ArrayList<>();
         for (Period period : history.periods()) {
             for (FedBadRecord record :
@@ -51,66 +70,42 @@ final class BadRecordCheck implements HistoryCheck {
         return findings;
     }
 
-    /** Collects where the output for the bad records went. */
-    private static final class Fates {
-        private final History history;
-        private final Map<Integer, List<String>> destinationsByInput = new HashMap<>();
+    private void add(int index, String destination, int period) {
+        if (index == Entry.NO_INPUT) {
+            unidentifiedByPeriod.put(period, destination);
+        } else if (history.exemptions.isUnchecked(index) || history.exemptions.allowedCopies(index) > 1) {
+            destinationsByInput
+                    .computeIfAbsent(index, unused -> new ArrayList<>())
+                    .add(destination);
+        }
+    }
 
-        /** Output without an ID can only come from a bad record, if the application has none without a fault. */
-        private final Map<Integer, String> unidentifiedByPeriod = new HashMap<>();
-
-        Fates(History history) {
-            this.history = history;
-            TopicOutput.forEach(history, (record, period) -> add(record.input(), record.topic(), period));
-            SinkOutput.forEach(
-                    history,
-                    (line, period) -> IntStream.range(0, line.change())
-                            .forEach(copy -> add(line.input(), Entry.Header.SINK, period)));
-            history.replay(Entry.Write.class, (write, period) -> {
-                boolean isStored = write.state().compareTo(Entry.WriteState.REJECTED) > 0;
-                if (isStored && !history.roles.isEnd(write.topic())) {
-                    write.inputs().forEach(index -> add(index, write.topic(), period));
-                }
-            });
+    private String describe(FedBadRecord record, Period period) {
+        if (period.all(UnblockedGroup.class).stream().anyMatch(stop -> stop.input() == record.input())) {
+            return "stopped the application";
         }
 
-        private void add(int index, String destination, int period) {
-            if (index == Entry.NO_INPUT) {
-                unidentifiedByPeriod.put(period, destination);
-            } else if (history.exemptions.isUnchecked(index) || history.exemptions.allowedCopies(index) > 1) {
-                destinationsByInput
-                        .computeIfAbsent(index, unused -> new ArrayList<>())
-                        .add(destination);
-            }
+        if (history.inputs.isRejected(record.input())) {
+            return "rejected";
         }
 
-        String describe(FedBadRecord record, Period period) {
-            if (period.all(UnblockedGroup.class).stream().anyMatch(stop -> stop.input() == record.input())) {
-                return "stopped the application";
-            }
-
-            if (history.inputs.isRejected(record.input())) {
-                return "rejected";
-            }
-
-            int copiesOfOneEvent = history.isMirrored() ? 2 : 1;
-            boolean hasIds = !unidentifiedByPeriod.containsKey(0);
-            Optional<String> destination =
-                    destinationsByInput.getOrDefault(record.copyOf().orElse(record.input()), List.of()).stream()
-                            .skip(record.copyOf().isPresent() ? copiesOfOneEvent : 0)
-                            .reduce((first, second) -> second)
-                            .or(() -> Optional.ofNullable(unidentifiedByPeriod.get(period.number))
-                                    .filter(name -> hasIds));
-            if (destination.isEmpty()) {
-                return hasIds ? "skipped" : "not traceable without IDs";
-            }
-
-            String name = destination.get();
-            return switch (history.roles.of(name)) {
-                case DESTINATION -> history.roles.isEnd(name) ? "passed on" : "sent to " + name;
-                case DEAD_LETTERS -> "dead-lettered to " + name;
-                case STEP -> "sent to " + name;
-            };
+        int copiesOfOneEvent = history.isMirrored() ? 2 : 1;
+        boolean hasIds = !unidentifiedByPeriod.containsKey(0);
+        Optional<String> destination =
+                destinationsByInput.getOrDefault(record.copyOf().orElse(record.input()), List.of()).stream()
+                        .skip(record.copyOf().isPresent() ? copiesOfOneEvent : 0)
+                        .reduce((first, second) -> second)
+                        .or(() -> Optional.ofNullable(unidentifiedByPeriod.get(period.number))
+                                .filter(name -> hasIds));
+        if (destination.isEmpty()) {
+            return hasIds ? "skipped" : "not traceable without IDs";
         }
+
+        String name = destination.get();
+        return switch (history.roles.of(name)) {
+            case DESTINATION -> history.roles.isEnd(name) ? "passed on" : "sent to " + name;
+            case DEAD_LETTERS -> "dead-lettered to " + name;
+            case STEP -> "sent to " + name;
+        };
     }
 }

@@ -35,7 +35,7 @@ public final class BadRecords implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        return history.all(FedBadRecord.class).isEmpty()
+        return !history.has(FedBadRecord.class)
                 ? Optional.of("Malformed records. Add --scenario bad-records.")
                 : Optional.empty();
     }
@@ -73,6 +73,6 @@ public final class BadRecords implements Family {
 
     @Override
     public List<HistoryCheck> checks() {
-        return List.of(new BadRecordCheck());
+        return List.of(BadRecordCheck::check);
     }
 }

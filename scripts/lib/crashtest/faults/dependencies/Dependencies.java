@@ -64,7 +64,7 @@ public final class Dependencies implements Family {
     @Override
     public Optional<String> describeUntested(History history) {
         boolean hasRun = history.hasFault(DependencyFault.HANG.name, DependencyFault.HANG_ONCE.name);
-        return hasRun || history.all(DependencyUse.class).isEmpty()
+        return hasRun || !history.has(DependencyUse.class)
                 ? Optional.empty()
                 : Optional.of("A dependency that hangs. Use --scenario dependencies.");
     }

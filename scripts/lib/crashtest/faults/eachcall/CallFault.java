@@ -1,8 +1,7 @@
 package scripts.lib.crashtest.faults.eachcall;
 
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.story.TraceEvent;
 
 /** What can go wrong at a call. These are the columns of the table, in the order in which they are tested. */
@@ -27,12 +26,7 @@ public enum CallFault {
     }
 
     static Optional<CallFault> named(String word) {
-        return Stream.of(values()).filter(fault -> fault.word().equals(word)).findFirst();
-    }
-
-    /** Returns the name in scenarios and in JSON. */
-    String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWords.find(values(), word);
     }
 
     /** Returns true if the fault has happened as named only if no retry reached the server before its end. */

@@ -17,6 +17,7 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageFault;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.report.Section;
 import scripts.lib.experiments.explore.FaultKind;
@@ -83,9 +84,9 @@ public final class CallFaults implements Family {
                 .filter(fault -> scope.canScale() || !fault.movesPartitions())
                 .filter(fault -> !scope.dependencies().isEmpty() || fault != CallFault.OVERTAKEN)
                 .map(fault -> FaultKind.of(
-                        fault.word() + "-at-each-call",
+                        EnumWords.of(fault) + "-at-each-call",
                         CallStep.INSTANCE,
-                        fault.word() + " at " + Selection.EACH_CALL,
+                        EnumWords.of(fault) + " at " + Selection.EACH_CALL,
                         2))
                 .toList();
     }

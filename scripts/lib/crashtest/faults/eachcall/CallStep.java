@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.faults.model.ApplicationFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
@@ -26,7 +27,7 @@ final class CallStep extends ApplicationFault {
     }
 
     static String text(CallFault fault, String call) {
-        return KEYWORD + " " + fault.word() + " at " + call;
+        return KEYWORD + " " + EnumWords.of(fault) + " at " + call;
     }
 
     @Override
@@ -36,7 +37,7 @@ final class CallStep extends ApplicationFault {
             line.takeWord("fault", WHOLE_TABLE);
         } else if (CallFault.named(word).isEmpty()) {
             List<String> words =
-                    Stream.of(CallFault.values()).map(CallFault::word).toList();
+                    Stream.of(CallFault.values()).map(EnumWords::of).toList();
             throw line.error("'" + word + "' isn't a fault at a call." + Typos.suggest(word, words) + " Use "
                     + String.join(", ", words) + " or 'every fault'.");
         }

@@ -11,6 +11,7 @@ import scripts.lib.analysis.report.Html;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Guarantee;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.report.ResultJson;
 import scripts.lib.crashtest.report.Section;
 
@@ -69,11 +70,11 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         return new Cell(
                 CallFault.named(cell.text("fault", "")).orElse(CallFault.CRASH),
                 Optional.ofNullable(cell.text("id", null)),
-                Fate.named(cell.text("result")),
+                EnumWords.find(Fate.values(), cell.text("result")).orElse(Fate.UNKNOWN),
                 cell.whole("copies", 0),
                 Gap.named(cell.text("gap", "")),
                 Stream.of(Mark.values())
-                        .filter(mark -> cell.list("marks").contains(mark.word()))
+                        .filter(mark -> cell.list("marks").contains(EnumWords.of(mark)))
                         .toList());
     }
 
@@ -96,14 +97,14 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                         .with("target", row.target)
                         .with("call", row.call)
                         .with("id", crash.id.orElseThrow())
-                        .with("result", crash.fate.word())
+                        .with("result", EnumWords.of(crash.fate))
                         .with("copies", crash.copies));
     }
 
     private static EventFields withMarks(Cell cell, EventFields json) {
         return cell.marks.isEmpty()
                 ? json
-                : json.with("marks", cell.marks.stream().map(Mark::word).toList());
+                : json.with("marks", cell.marks.stream().map(EnumWords::of).toList());
     }
 
     private static EventFields toJson(Row row) {
@@ -115,9 +116,10 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
     }
 
     private static EventFields toJson(Cell cell) {
-        EventFields json = new EventFields().with("fault", cell.fault.word()).with("result", cell.fate.word());
+        EventFields json =
+                new EventFields().with("fault", EnumWords.of(cell.fault)).with("result", EnumWords.of(cell.fate));
         cell.id.ifPresent(id -> json.with("id", id).with("copies", cell.copies));
-        cell.gap.ifPresent(gap -> json.with("gap", gap.word()));
+        cell.gap.ifPresent(gap -> json.with("gap", EnumWords.of(gap)));
         return withMarks(cell, json);
     }
 

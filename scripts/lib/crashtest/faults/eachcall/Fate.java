@@ -1,8 +1,6 @@
 package scripts.lib.crashtest.faults.eachcall;
 
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import scripts.lib.core.util.Guarantee;
 
 /** What became of the record in one cell. */
@@ -29,17 +27,6 @@ enum Fate {
         this.shortText = shortText;
         this.longText = longText;
         this.effect = effect;
-    }
-
-    static Fate named(String word) {
-        return Stream.of(values())
-                .filter(fate -> fate.word().equals(word))
-                .findFirst()
-                .orElse(UNKNOWN);
-    }
-
-    String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     boolean hasResult() {

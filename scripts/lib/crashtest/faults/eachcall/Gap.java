@@ -2,7 +2,7 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
+import scripts.lib.crashtest.history.EnumWords;
 
 /** Why a cell of the table has no result. */
 enum Gap {
@@ -36,16 +36,12 @@ enum Gap {
     }
 
     static Optional<Gap> named(String word) {
-        return Stream.of(values()).filter(gap -> gap.word().equals(word)).findFirst();
+        return EnumWords.find(values(), word);
     }
 
     /** Returns the reason in a form that can follow "because". */
     String asClause() {
         String clause = reason.substring(0, reason.length() - 1);
         return this == NO_SIGNALS ? clause : clause.substring(0, 1).toLowerCase(Locale.ROOT) + clause.substring(1);
-    }
-
-    String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

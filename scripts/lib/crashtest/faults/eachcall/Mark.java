@@ -1,7 +1,5 @@
 package scripts.lib.crashtest.faults.eachcall;
 
-import java.util.Locale;
-
 /** Something else that happened in a cell. A mark doesn't change the verdict. */
 enum Mark {
     RESTARTED("+R", "The application exited or stopped working, and had to be restarted."),
@@ -15,9 +13,5 @@ enum Mark {
     Mark(String symbol, String meaning) {
         this.symbol = symbol;
         this.meaning = meaning;
-    }
-
-    String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -23,8 +23,7 @@ final class TableCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
         List<Period> periods = history.periods().stream()
-                .filter(period -> !period.all(TestedPoint.class).isEmpty()
-                        || !period.all(TestedCell.class).isEmpty())
+                .filter(period -> period.has(TestedPoint.class) || period.has(TestedCell.class))
                 .toList();
         if (periods.isEmpty()) {
             return List.of();

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
 import scripts.lib.crashtest.story.RecordTrace;
@@ -39,7 +40,7 @@ final class TableReader {
         plan = period.all(PlannedTable.class).stream().findFirst().orElseGet(() -> planOfEarlierRelease(crashes));
         for (int row = 0; row < crashes.size(); row++) {
             TestedPoint crash = crashes.get(row);
-            Optional<String> gap = crash.reached() ? Optional.empty() : Optional.of(Gap.NOT_REACHED.word());
+            Optional<String> gap = crash.reached() ? Optional.empty() : Optional.of(EnumWords.of(Gap.NOT_REACHED));
             cells.put(new TestedCell(plan.numbers().get(row), CallFault.CRASH, Optional.of(crash.input()), gap), crash);
         }
         period.all(TestedCell.class).forEach(cell -> cells.put(cell, cell));
@@ -76,7 +77,7 @@ final class TableReader {
                         .map(crash -> crash.target() + ": " + crash.call())
                         .toList(),
                 IntStream.rangeClosed(1, crashes.size()).boxed().toList(),
-                List.of(CallFault.CRASH.word()),
+                List.of(EnumWords.of(CallFault.CRASH)),
                 false);
     }
 

@@ -15,6 +15,7 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
@@ -71,7 +72,7 @@ final class TableRun {
         stage.record(new PlannedTable(
                 tested.stream().map(point -> hide(point.name())).toList(),
                 tested.stream().map(this::numberOf).toList(),
-                selection.faults().stream().map(CallFault::word).toList(),
+                selection.faults().stream().map(EnumWords::of).toList(),
                 selection.isWholeTable()));
         if (tested.size() < selected.size()) {
             stage.record(new PointLimit(tested.size(), selected.size()));
@@ -315,7 +316,7 @@ final class TableRun {
             boolean isReached = !gap.equals(Optional.of(Gap.NOT_REACHED));
             stage.record(new TestedPoint(point.target(), hide(point.describe()), input.get(), isReached));
         } else {
-            stage.record(new TestedCell(numberOf(point), fault, input, gap.map(Gap::word)));
+            stage.record(new TestedCell(numberOf(point), fault, input, gap.map(EnumWords::of)));
         }
     }
 }

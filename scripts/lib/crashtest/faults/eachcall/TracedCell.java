@@ -108,7 +108,7 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         };
 
         // The oldest histories have no calls, and their commits alone would make a misleading story.
-        boolean hasCalls = !period.all(Evidence.Focus.class).isEmpty();
+        boolean hasCalls = period.has(Evidence.Focus.class);
         Optional<String> hitResult =
                 Optional.of(tested.fault().result + describeSite(period)).filter(text -> gap().isEmpty());
         Object detail = conclusion.mechanisms().isEmpty() ? List.of(tested.fault(), fate) : diagnosis.lastMissingCall();

@@ -33,7 +33,7 @@ public final class KafkaFaults implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        return history.all(Entry.Fault.class).stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER)
+        return history.hasFaultOn(Entry.FaultTarget.CLUSTER)
                 ? Optional.empty()
                 : Optional.of("The failure of a Kafka node. The default scenario has that.");
     }

@@ -26,7 +26,7 @@ public final class ProcessFaults implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        return history.all(Entry.Crash.class).isEmpty()
+        return !history.has(Entry.Crash.class)
                 ? Optional.of("A crash of the application. Add 'crash app' to the scenario.")
                 : Optional.empty();
     }

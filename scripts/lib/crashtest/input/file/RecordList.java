@@ -1,8 +1,8 @@
 package scripts.lib.crashtest.input.file;
 
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.function.Consumer;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.input.AppRecord;
 
@@ -30,11 +30,8 @@ final class RecordList {
         if (record.sizeBytes() > MAX_RECORD_BYTES) {
             throw error(
                     lineNumber,
-                    String.format(
-                            Locale.ROOT,
-                            "The record has %,d bytes, but the limit is %,d.",
-                            record.sizeBytes(),
-                            MAX_RECORD_BYTES));
+                    "The record has " + Quantity.of(record.sizeBytes()) + " bytes, but the limit is "
+                            + Quantity.of(MAX_RECORD_BYTES) + ".");
         }
         if (count++ == MAX_RECORDS || totalBytes > MAX_TOTAL_BYTES) {
             throw tooLarge(lineNumber);
@@ -44,19 +41,14 @@ final class RecordList {
 
     /** Refuses a record that is so large that it hasn't been read to its end. */
     Cli.Exit recordTooLarge(int lineNumber) {
-        return error(
-                lineNumber,
-                String.format(Locale.ROOT, "The record is too large. The limit is %,d bytes.", MAX_RECORD_BYTES));
+        return error(lineNumber, "The record is too large. The limit is " + Quantity.of(MAX_RECORD_BYTES) + " bytes.");
     }
 
     Cli.Exit tooLarge(int lineNumber) {
         return error(
                 lineNumber,
-                String.format(
-                        Locale.ROOT,
-                        "The file is too large. The limits are %,d records and %,d bytes, so use a sample.",
-                        MAX_RECORDS,
-                        MAX_TOTAL_BYTES));
+                "The file is too large. The limits are " + Quantity.of(MAX_RECORDS) + " records and "
+                        + Quantity.of(MAX_TOTAL_BYTES) + " bytes, so use a sample.");
     }
 
     Cli.Exit error(int lineNumber, String problem) {

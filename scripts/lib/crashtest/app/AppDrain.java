@@ -243,22 +243,18 @@ public final class AppDrain {
     /** Waits until the output is complete, or hasn't changed for the given time. */
     private void awaitLateOutput(Duration grace) throws Exception {
         try (Hook wait = app.state().awaited.begin("output that may still follow")) {
-            awaitQuietOutput(grace);
+            long deadlineNanos = app.nanoTime() + timeouts.patience().toNanos();
+            long size;
+            do {
+                IdleTimer quiet = new IdleTimer(app::nanoTime);
+                waits.within(timeouts.patience().plus(grace), () -> {
+                    app.pollOutput();
+                    return isAllInOutput() || quiet.sinceChange(output.size()).compareTo(grace) > 0;
+                });
+                size = output.size();
+                app.readOutput();
+            } while (output.size() != size && !isAllInOutput() && app.nanoTime() - deadlineNanos < 0);
         }
-    }
-
-    private void awaitQuietOutput(Duration grace) throws Exception {
-        long deadlineNanos = app.nanoTime() + timeouts.patience().toNanos();
-        long size;
-        do {
-            IdleTimer quiet = new IdleTimer(app::nanoTime);
-            waits.within(timeouts.patience().plus(grace), () -> {
-                app.pollOutput();
-                return isAllInOutput() || quiet.sinceChange(output.size()).compareTo(grace) > 0;
-            });
-            size = output.size();
-            app.readOutput();
-        } while (output.size() != size && !isAllInOutput() && app.nanoTime() - deadlineNanos < 0);
     }
 
     /** Checks only the records since the previous drain. */

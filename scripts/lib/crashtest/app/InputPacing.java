@@ -130,7 +130,7 @@ public final class InputPacing {
 
         // The trickle may borrow from later periods, because a fault can outlast its share.
         int borrowed = (int) Math.min(2L * share, spareRecords());
-        int end = limit == InputRecords.UNLIMITED ? limit : feeder.count() + Math.max(budget, borrowed);
+        int end = isUnlimited() ? limit : feeder.count() + Math.max(budget, borrowed);
         feeder.setPace(new InputFeeder.Pace(
                 periodRate,
                 feeder.count() + budget,
@@ -162,6 +162,6 @@ public final class InputPacing {
     }
 
     public boolean hasUnfedFile() {
-        return limit != InputRecords.UNLIMITED && feeder.count() < limit;
+        return !isUnlimited() && feeder.count() < limit;
     }
 }

@@ -10,14 +10,10 @@ import scripts.lib.crashtest.history.History;
 /**
  * Tests the checks themselves. It removes one record from a destination, and judges the history again. A destination in
  * which that goes unnoticed could have lost anything.
+ *
+ * @param passes must accept the unchanged history
  */
-final class BlindSpots implements HistoryCheck {
-    private final Predicate<History> passes;
-
-    /** @param passes must accept the unchanged history */
-    BlindSpots(Predicate<History> passes) {
-        this.passes = passes;
-    }
+record BlindSpots(Predicate<History> passes) implements HistoryCheck {
 
     @Override
     public List<Finding> check(History history) {

@@ -48,10 +48,12 @@ final class FinalValues {
         return valuesByPeriod.computeIfAbsent(key, unused -> new TreeMap<>());
     }
 
+    private NavigableMap<Integer, Optional<String>> knownChangesOf(String key) {
+        return valuesByPeriod.getOrDefault(key, Collections.emptyNavigableMap());
+    }
+
     private Optional<String> after(int period, String key) {
-        var change = valuesByPeriod
-                .getOrDefault(key, Collections.emptyNavigableMap())
-                .floorEntry(period);
+        var change = knownChangesOf(key).floorEntry(period);
         return change == null ? Optional.empty() : change.getValue();
     }
 
@@ -99,12 +101,8 @@ final class FinalValues {
 
     /** A count that is too high stays too high, so only the periods that changed its error are to blame. */
     private List<Integer> periodsWithNewError(String key, FinalValues reference) {
-        SortedSet<Integer> changedIn = new TreeSet<>();
-        for (FinalValues run : List.of(this, reference)) {
-            changedIn.addAll(run.valuesByPeriod
-                    .getOrDefault(key, Collections.emptyNavigableMap())
-                    .keySet());
-        }
+        SortedSet<Integer> changedIn = new TreeSet<>(knownChangesOf(key).keySet());
+        changedIn.addAll(reference.knownChangesOf(key).keySet());
 
         List<Integer> periods = new ArrayList<>();
         List<BigDecimal> previousError = List.of();

@@ -187,7 +187,7 @@ final class IdCheck {
 
     private void report() {
         String expected = Quantity.of(differences.expected);
-        String valid = exemptions.hasUnchecked() ? " valid" : "";
+        String valid = exemptions.uncheckedInputs().findAny().isPresent() ? " valid" : "";
         int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);

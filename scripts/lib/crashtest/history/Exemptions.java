@@ -58,10 +58,6 @@ public final class Exemptions {
         return unchecked.get(input);
     }
 
-    public boolean hasUnchecked() {
-        return !unchecked.isEmpty();
-    }
-
     public IntStream uncheckedInputs() {
         return unchecked.stream();
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Lets an option on the command line replace the same one from an argument file. */
-final class OptionOverrides {
+record OptionOverrides(List<Occurrence> occurrences) {
     /** The values of these options have the form NAME=VALUE, and each name is a setting of its own. */
     private static final Set<String> NAMED_SETTINGS = Set.of("--dependency", "--broker-property", InputSource.PRELOAD);
 
@@ -41,12 +41,6 @@ final class OptionOverrides {
         String name() {
             return option.map(OptionSpec::longestName).orElse("");
         }
-    }
-
-    private final List<Occurrence> occurrences;
-
-    OptionOverrides(List<Occurrence> occurrences) {
-        this.occurrences = occurrences;
     }
 
     /** An overriding option takes the place of the one from the file, because the order of the inputs matters. */

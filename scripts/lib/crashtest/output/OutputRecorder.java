@@ -39,10 +39,8 @@ public final class OutputRecorder {
 
     private final InputRecords input;
     private final IdFinder ids;
-    private final RecordCodec codec;
+    private final Rules rules;
     private final Compare compare;
-    private final IgnoredFields ignoredFields;
-    private final Secrets secrets;
     private final Consumer<Entry> history;
 
     private final OutputRoles roles;
@@ -72,11 +70,9 @@ public final class OutputRecorder {
     public OutputRecorder(IdFinder ids, Rules rules, Consumer<Entry> history) {
         this.ids = ids;
         input = ids.input;
-        codec = rules.codec;
+        this.rules = rules;
         compare = rules.header.compare();
         roles = new OutputRoles(rules.header);
-        ignoredFields = rules.ignoredFields;
-        secrets = rules.secrets;
         this.history = history;
         firstRecords = compare == Compare.RECORDS ? Optional.of(new HashSet<>()) : Optional.empty();
     }
@@ -92,8 +88,8 @@ public final class OutputRecorder {
 
     private AppRecord decode(AppRecord raw) {
         return new AppRecord(
-                codec.decodeKey(raw.key(), raw.headers()),
-                codec.decodeValue(raw.value(), raw.headers()),
+                rules.codec.decodeKey(raw.key(), raw.headers()),
+                rules.codec.decodeValue(raw.value(), raw.headers()),
                 raw.headers());
     }
 
@@ -155,9 +151,9 @@ public final class OutputRecorder {
     /** A summary may end before the field in which two runs differ, so the first values are also stored whole. */
     private void sample(String partition, String place, byte[] value) {
         if (!tracksIds() && value != null && sampleCounts.merge(partition, 1, Integer::sum) <= SAMPLES_PER_PARTITION) {
-            byte[] compared = ignoredFields.removeFrom(value);
+            byte[] compared = rules.ignoredFields.removeFrom(value);
             if (compared.length <= MAX_SAMPLE_BYTES) {
-                history.accept(new Entry.Sample(place, secrets.hide(new String(compared, UTF_8))));
+                history.accept(new Entry.Sample(place, rules.secrets.hide(new String(compared, UTF_8))));
             }
         }
     }
@@ -179,11 +175,11 @@ public final class OutputRecorder {
         boolean isBinaryCount = value.length == Long.BYTES && value[0] == 0;
         return isBinaryCount
                 ? ByteBuffer.wrap(value).getLong() + " (binary)"
-                : summarize(ignoredFields.removeFrom(value));
+                : summarize(rules.ignoredFields.removeFrom(value));
     }
 
     private String summarize(byte[] bytes) {
-        return AppRecord.summarize(bytes, secrets::hide);
+        return AppRecord.summarize(bytes, rules.secrets::hide);
     }
 
     /** Returns 1 if the record counts towards {@link #size}, and otherwise 0. */
@@ -238,7 +234,8 @@ public final class OutputRecorder {
     private Entry.SinkChange describeLine(String text) {
         int index = ids.sourceOfLine(text);
         if (compare != Compare.FINAL_VALUES) {
-            return new Entry.SinkChange(0, index, Optional.empty(), summarize(ignoredFields.removeFromLine(text)));
+            return new Entry.SinkChange(
+                    0, index, Optional.empty(), summarize(rules.ignoredFields.removeFromLine(text)));
         }
 
         String[] parts = KEY_SEPARATOR.split(text, 2);
@@ -247,7 +244,7 @@ public final class OutputRecorder {
                 0,
                 index,
                 Optional.of(summarize(parts[0].getBytes(UTF_8))),
-                summarize(ignoredFields.removeFromLine(value)));
+                summarize(rules.ignoredFields.removeFromLine(value)));
     }
 
     private void addChange(Entry.SinkChange line, int change) {

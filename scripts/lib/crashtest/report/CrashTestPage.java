@@ -5,7 +5,7 @@ import scripts.lib.analysis.report.Html;
 import scripts.lib.core.cli.Invocation;
 
 /** Renders the HTML report of a crash test. The page has no script. */
-final class CrashTestPage {
+record CrashTestPage(String runName, CrashResult result, Timeline timeline) {
     private static final int SHOWN_EXAMPLES = 20;
 
     private static final String HEAD = """
@@ -27,16 +27,6 @@ final class CrashTestPage {
             List.of("paused", "Paused"),
             List.of("stopped", "Stopped"),
             List.of("died", "Crashed or exited"));
-
-    private final String runName;
-    private final Timeline timeline;
-    private final CrashResult result;
-
-    CrashTestPage(String runName, CrashResult result, Timeline timeline) {
-        this.runName = runName;
-        this.timeline = timeline;
-        this.result = result;
-    }
 
     String html(String style) {
         Html main = Html.of("main")

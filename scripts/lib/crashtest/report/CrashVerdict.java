@@ -19,21 +19,20 @@ public final class CrashVerdict extends RunVerdict {
     public boolean failsFast;
 
     /** Is empty until the run has ended, and stays empty if its options are invalid. */
-    private Optional<Judgement> judgement = Optional.empty();
-
-    private Optional<CrashResult> result = Optional.empty();
-
     private Optional<CrashTestCases> testCases = Optional.empty();
 
     /** @param repeatCommand repeats the first fault that failed */
     public void set(Judgement judged, Optional<String> repeatCommand, Path report) {
-        judgement = Optional.of(judged);
-        result = Optional.of(ResultBuilder.from(judged).withRepeatCommand(repeatCommand));
-        testCases = Optional.of(new CrashTestCases(judged, result(), report));
+        CrashResult result = ResultBuilder.from(judged).withRepeatCommand(repeatCommand);
+        testCases = Optional.of(new CrashTestCases(judged, result, report));
     }
 
     CrashResult result() {
-        return result.orElseThrow();
+        return testCases.orElseThrow().result();
+    }
+
+    private Optional<Judgement> judgement() {
+        return testCases.map(CrashTestCases::judgement);
     }
 
     public String lastLine() {
@@ -47,12 +46,12 @@ public final class CrashVerdict extends RunVerdict {
 
     @Override
     public boolean hasAnswer() {
-        return judgement.flatMap(Judgement::differences).isPresent();
+        return judgement().flatMap(Judgement::differences).isPresent();
     }
 
     @Override
     public int exitCode() {
-        return judgement.map(Judgement::result).orElse(Verdict.Result.INCOMPLETE).exitCode;
+        return judgement().map(Judgement::result).orElse(Verdict.Result.INCOMPLETE).exitCode;
     }
 
     /** The run's cluster is deleted unless the user keeps it. */
@@ -73,7 +72,7 @@ public final class CrashVerdict extends RunVerdict {
                 new JUnitReport.TestCase(CrashTestCases.TEST_CLASS, "expect " + expectation.condition()),
                 expectation.isMet() ? null : lastLine));
         var completeness = new JUnitReport.TestCase(CrashTestCases.TEST_CLASS, JUnitReport.COMPLETENESS_TEST);
-        Optional<String> doubt = judgement.flatMap(Judgement::doubt);
+        Optional<String> doubt = judgement().flatMap(Judgement::doubt);
         if (doubt.isPresent() && hasOnlyFailedFast()) {
             junit.addSkipped(completeness, "Skipped, because --fail-fast ended the run at its first failure.");
         } else if (hasBrokenOff || doubt.isPresent()) {
@@ -87,12 +86,12 @@ public final class CrashVerdict extends RunVerdict {
     }
 
     private boolean hasOnlyFailedFast() {
-        List<Finding.Doubt> doubts = judgement.orElseThrow().all(Finding.Doubt.class);
+        List<Finding.Doubt> doubts = judgement().orElseThrow().all(Finding.Doubt.class);
         return failsFast && hasFailed() && doubts.stream().allMatch(Finding.Doubt::isEarlyEnd);
     }
 
     @Override
     protected void addResults(EventFields json, Messages words) {
-        result.ifPresent(present -> ResultJson.write(present).asMap().forEach(json::with));
+        testCases.ifPresent(cases -> ResultJson.write(cases.result()).asMap().forEach(json::with));
     }
 }

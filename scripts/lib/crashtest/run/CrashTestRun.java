@@ -60,7 +60,7 @@ public final class CrashTestRun extends RecordedRun {
     private final Optional<OutDirectory> out;
     private final Optional<Path> runningCluster;
     private final boolean keepsCluster;
-    private final CrashVerdict verdict;
+    private final CrashVerdict verdict = new CrashVerdict();
     private final Messages words = LabJournal.messages("en");
 
     private AppSetup setup;
@@ -86,7 +86,6 @@ public final class CrashTestRun extends RecordedRun {
         this.out = out;
         this.runningCluster = runningCluster;
         keepsCluster = runOptions.keepsCluster();
-        verdict = new CrashVerdict();
     }
 
     /** Like {@link #run}, but doesn't repeat an error that the verdict has already explained. */

@@ -58,15 +58,11 @@ public final class CrashTrials extends Trials {
 
     @Override
     protected void prepareDirectory(Path directory, Messages messages) throws IOException, InterruptedException {
-        if (replacesEarlierResults()) {
+        if (out.filter(OutDirectory::replaces).isPresent()) {
             out.orElseThrow().prepare();
         } else {
             super.prepareDirectory(directory, messages);
         }
-    }
-
-    private boolean replacesEarlierResults() {
-        return out.filter(OutDirectory::replaces).isPresent();
     }
 
     private static ClusterOptions clusterFor(CrashTestOptions options) throws Exception {

@@ -30,18 +30,8 @@ import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 
 /** Watches an application on a new cluster, and prints the options that fit it. It gives no verdict. */
-public final class Discovery {
+public record Discovery(CrashTestOptions options, Cli.Common common, Optional<OutDirectory> out) {
     private static final String OPTIONS_FILE = "crash-test.args";
-
-    private final CrashTestOptions options;
-    private final Cli.Common common;
-    private final Optional<OutDirectory> out;
-
-    public Discovery(CrashTestOptions options, Cli.Common common, Optional<OutDirectory> out) {
-        this.options = options;
-        this.common = common;
-        this.out = out;
-    }
 
     /** Returns the exit code, which is 0 only if the options are enough for a test. */
     @SuppressWarnings("try") // Some resources are only closed.
@@ -73,7 +63,7 @@ public final class Discovery {
             AppSession session = new AppSession(setup, connection, directories, history);
             try (AutoCloseable application = session::close) {
                 common.say("Starting the application ...");
-                Observation seen = new AppProbe(session, connection).run(line -> common.say("%s", Cli.printable(line)));
+                Observation seen = new AppProbe(session).run(line -> common.say("%s", Cli.printable(line)));
                 var found = new FoundOptions(
                         seen,
                         session.describeLog(),

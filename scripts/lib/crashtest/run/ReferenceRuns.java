@@ -3,6 +3,7 @@ package scripts.lib.crashtest.run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
@@ -18,46 +19,36 @@ import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.experiments.engine.LabFolder;
 
-/** Runs the application again without faults, each time on a new cluster, and stores a history of each run. */
-final class ReferenceRuns {
-    /** Reserves a cluster that hasn't been started yet. */
-    interface Clusters {
-        PrivateCluster reserve() throws Exception;
-    }
-
-    private final CrashWorkload original;
-    private final AppSetup setup;
-    private final LabFolder folder;
-    private final Cli.Common common;
-    private final Clusters clusters;
-    private AppSession previous;
-
-    ReferenceRuns(CrashWorkload original, AppSetup setup, LabFolder folder, Cli.Common common, Clusters clusters) {
-        this.original = original;
-        this.setup = setup;
-        this.folder = folder;
-        this.common = common;
-        this.clusters = clusters;
-        previous = original.session();
-    }
+/**
+ * Runs the application again without faults, each time on a new cluster, and stores a history of each run.
+ *
+ * @param clusters reserves a cluster that hasn't been started yet
+ */
+record ReferenceRuns(
+        CrashWorkload original,
+        AppSetup setup,
+        LabFolder folder,
+        Cli.Common common,
+        Callable<PrivateCluster> clusters) {
 
     /** Makes as many runs as the check needs. */
     void run() throws Exception {
+        AppSession previous = original.session();
         for (int number = 1; ; number++) {
             History history = original.loop().app.history();
             if (!ReferenceCheck.needsReference(history)) {
                 return;
             }
-            run(number, history);
+            previous = run(number, history, previous);
         }
     }
 
     @SuppressWarnings("try") // Some resources are only closed.
-    private void run(int number, History recorded) throws Exception {
+    private AppSession run(int number, History recorded, AppSession previous) throws Exception {
         common.say("Reference run %d without faults ...", number);
         Path directory = Files.createDirectories(HistoryFile.referenceDirectory(folder.file(""), number));
 
-        PrivateCluster cluster = clusters.reserve();
+        PrivateCluster cluster = clusters.call();
         try (RunLock lock = cluster.reserve();
                 AutoCloseable nodes = cluster::discard;
                 HistoryFile history = new HistoryFile(directory, Families.CODEC)) {
@@ -71,7 +62,6 @@ final class ReferenceRuns {
             LiveApp app = new LiveApp(session);
             try (AutoCloseable application = session::close) {
                 session.expectResetSince(previous);
-                previous = session;
                 session.withholdRequests(RequestCheck.withoutEffect(recorded));
                 new Replay(app, recorded).run(original.loop().hasSeenLateOutput());
             } catch (Cli.Exit e) {
@@ -82,6 +72,7 @@ final class ReferenceRuns {
                         session.describeLog()));
             }
             history.flush();
+            return session;
         }
     }
 }

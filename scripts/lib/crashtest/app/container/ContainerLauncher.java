@@ -17,27 +17,11 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.Program;
+import scripts.lib.crashtest.app.Launch;
 
 /** Starts the containers of one "docker run" command. Each start gets a new container, as in Kubernetes. */
 public final class ContainerLauncher {
     private static final String OWNER_LABEL = "kraft-lab.crash-test";
-
-    /**
-     * Describes one start.
-     *
-     * @param expand replaces the placeholders in a word of the command
-     * @param variables the container gets these, unless the command sets them itself
-     * @param assignments the variables that the user has set for the docker command
-     * @param state is mounted at the same path
-     * @param owner a directory that only one run at a time can have
-     */
-    public record Launch(
-            UnaryOperator<String> expand,
-            Map<String, String> variables,
-            Map<String, String> assignments,
-            Path state,
-            Path log,
-            Path owner) {}
 
     public final DockerRun command;
 
@@ -76,34 +60,39 @@ public final class ContainerLauncher {
                 && (!sharesHostNetwork() || System.getProperty("user.name").equals("root"));
     }
 
-    public Program start(Launch launch) throws IOException {
+    /**
+     * @param expand replaces the placeholders in a word of the command
+     * @param assignments the variables that the user has set for the docker command
+     */
+    public Program start(Launch launch, UnaryOperator<String> expand, Map<String, String> assignments)
+            throws IOException {
         // The image may run as any user.
-        Files.setPosixFilePermissions(launch.state, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(launch.state(), PosixFilePermissions.fromString("rwxrwxrwx"));
 
-        String state = launch.state.toString().replace("\"", "\"\"");
+        String state = launch.state().toString().replace("\"", "\"\"");
         List<String> options = new ArrayList<>(List.of(
-                "--label=" + labelOf(launch.owner),
+                "--label=" + labelOf(launch.owner()),
                 "--mount=type=bind,\"source=" + state + "\",\"target=" + state + "\""));
         if (command.value("--network", "--net").isEmpty()) {
             options.add("--network=" + network.name());
         }
 
         // A value on the command line would be visible to every user of the machine.
-        Map<String, String> environment = new HashMap<>(launch.variables);
-        environment.putAll(launch.assignments);
+        Map<String, String> environment = new HashMap<>(launch.variables());
+        environment.putAll(assignments);
         environment.keySet().stream()
-                .filter(launch.variables::containsKey)
+                .filter(launch.variables()::containsKey)
                 .forEach(name -> options.add("--env=" + name));
 
-        String id = create(command.toCreateCommand(options, launch.expand), environment, launch);
-        return new Container(engine, id, network, launch.log);
+        String id = create(command.toCreateCommand(options, expand), environment, launch);
+        return new Container(engine, id, network, launch.log());
     }
 
     private static String create(List<String> words, Map<String, String> environment, Launch launch)
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectInput(OperatingSystem.NULL_DEVICE)
-                .redirectError(ProcessBuilder.Redirect.appendTo(launch.log.toFile()));
+                .redirectError(ProcessBuilder.Redirect.appendTo(launch.log().toFile()));
         builder.environment().putAll(environment);
 
         // An interrupt must not end this wait, or the container could appear after the cleanup.

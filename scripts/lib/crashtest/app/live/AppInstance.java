@@ -19,6 +19,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.Instance;
+import scripts.lib.crashtest.app.Launch;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.HttpInput;
 import scripts.lib.crashtest.logs.LogFile;
@@ -94,7 +95,7 @@ final class AppInstance implements Instance {
             return;
         }
 
-        var launch = new Launcher.Launch(
+        var launch = new Launch(
                 context.setup.placeholders(bootstrap(), number, state, context.services.proxyPlaceholders(number)),
                 context.environment.variables(
                         bootstrap(),

@@ -48,7 +48,6 @@ public final class AppProbe {
     private static final Pattern FOLLOW_UP_TOPIC = Pattern.compile("(?i).*(retry|reply|dlt|dlq|dead).*");
 
     private final AppSession session;
-    private final Cli.Common connection;
     private final RunningApp app;
     private final AppWaits waits;
     private final AppTraffic traffic;
@@ -60,9 +59,8 @@ public final class AppProbe {
     private List<Integer> ports = List.of();
     private int fed;
 
-    public AppProbe(AppSession session, Cli.Common connection) {
+    public AppProbe(AppSession session) {
         this.session = session;
-        this.connection = connection;
         app = new LiveApp(session);
         waits = new AppWaits(app);
         traffic = session.traffic;
@@ -190,7 +188,7 @@ public final class AppProbe {
                 Optional.empty(),
                 List.of());
         InputTable inputs = new InputTable();
-        TopicChannel channel = new TopicChannel(single, 1, connection, inputs, entry -> {});
+        TopicChannel channel = new TopicChannel(single, 1, session.connection, inputs, entry -> {});
         try {
             channel.prepare(session.services.registry.codec);
             int count = Math.min(RECORDS_PER_TOPIC, plan.records().limit());

@@ -42,6 +42,7 @@ public final class AppSession {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     final AppSetup setup;
+    final Cli.Common connection;
     final RunState state;
     final AppTraffic traffic = new AppTraffic();
     final LiveInstances instances = new LiveInstances(this::createInstance, this::supervise);
@@ -58,7 +59,6 @@ public final class AppSession {
             () -> instances.all().stream().map(instance -> instance.log).toList());
     final BackgroundTasks tasks = new BackgroundTasks();
 
-    private final Cli.Common connection;
     private final ConnectionGuard guard;
     private final AppOffsets offsets;
     private final KafkaFuture<?> groupCoordinators;

@@ -26,6 +26,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.util.Secrets;
+import scripts.lib.crashtest.app.Launch;
 import scripts.lib.crashtest.calls.ServerAddress;
 import scripts.lib.crashtest.logs.LogFile;
 import scripts.lib.faults.wire.WireFaults;
@@ -101,8 +102,8 @@ final class Companion implements TrafficObserver {
         Map<String, String> variables =
                 new AppEnvironment(launcher.command).variables(bootstrap, registryUrl, state, false);
         try {
-            program = Optional.of(
-                    launcher.start(new Launcher.Launch(placeholders, variables, state, log, directories.cluster())));
+            program =
+                    Optional.of(launcher.start(new Launch(placeholders, variables, state, log, directories.cluster())));
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,

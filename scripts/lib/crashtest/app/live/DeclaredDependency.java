@@ -28,7 +28,7 @@ public record DeclaredDependency(String name, ServerAddress address) {
 
     /** Throws {@link Cli.Exit} if a value is invalid. */
     public static List<DeclaredDependency> parseAll(List<String> values) {
-        Map<String, ServerAddress> addresses = new LinkedHashMap<>();
+        Map<String, DeclaredDependency> byName = new LinkedHashMap<>();
         for (String value : values) {
             String[] parts = value.split("=", 2);
             // A URL may contain a password, so it must not be repeated as an invalid name.
@@ -44,14 +44,13 @@ public record DeclaredDependency(String name, ServerAddress address) {
                                 + " and underscores, start with a letter, and avoid "
                                 + String.join(", ", new TreeSet<>(RESERVED_NAMES)) + ".");
             }
-            if (addresses.put(name, ServerAddress.parse(Secrets.mask(parts[1]), "--dependency")) != null) {
+            ServerAddress address = ServerAddress.parse(Secrets.mask(parts[1]), "--dependency");
+            if (byName.put(name, new DeclaredDependency(name, address)) != null) {
                 throw new Cli.Exit(
                         Cli.USAGE, "The dependency " + name + " is declared twice. Give each one its own name.");
             }
         }
-        return addresses.entrySet().stream()
-                .map(entry -> new DeclaredDependency(entry.getKey(), entry.getValue()))
-                .toList();
+        return List.copyOf(byName.values());
     }
 
     boolean isServed() {

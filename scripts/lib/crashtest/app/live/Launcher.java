@@ -4,23 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.os.TcpSockets;
+import scripts.lib.crashtest.app.Launch;
 import scripts.lib.crashtest.app.container.ContainerLauncher;
 import scripts.lib.crashtest.app.container.DockerRun;
 
 /** Starts a user's command, as processes or as a container. */
 public final class Launcher {
-    /**
-     * Describes one start.
-     *
-     * @param owner a directory that only one run at a time can have
-     */
-    record Launch(Map<String, String> placeholders, Map<String, String> variables, Path state, Path log, Path owner) {}
 
     public final AppCommand command;
     public final Optional<ContainerLauncher> container;
@@ -46,24 +40,22 @@ public final class Launcher {
     }
 
     Program start(Launch launch) throws IOException {
-        Files.createDirectories(launch.state);
+        Files.createDirectories(launch.state());
         if (container.isPresent()) {
             return container
                     .get()
-                    .start(new ContainerLauncher.Launch(
-                            word -> Placeholders.inArgument(word, launch.placeholders),
-                            launch.variables,
-                            command.assignments(launch.placeholders),
-                            launch.state,
-                            launch.log,
-                            launch.owner));
+                    .start(
+                            launch,
+                            word -> Placeholders.inArgument(word, launch.placeholders()),
+                            command.assignments(launch.placeholders()));
         }
 
         return ProcessTree.ownedBy(
-                launch.owner,
-                command.toProcess(launch.placeholders, launch.variables)
+                launch.owner(),
+                command.toProcess(launch.placeholders(), launch.variables())
                         .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(launch.log.toFile())));
+                        .redirectOutput(
+                                ProcessBuilder.Redirect.appendTo(launch.log().toFile())));
     }
 
     /** Removes whatever an earlier run has left, if that run got SIGKILL. */

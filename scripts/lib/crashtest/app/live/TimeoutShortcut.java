@@ -19,21 +19,11 @@ import scripts.lib.checks.log.NodeConnection;
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
  * seconds or more, so a request that fails here only makes the run slower.
  */
-final class TimeoutShortcut {
+record TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traffic) {
     private static final int TIMEOUT_MS = 10_000;
     private static final int RETRY_INTERVAL_MS = 250;
     private static final Set<Errors> SESSION_IS_GONE =
             Set.of(Errors.NONE, Errors.UNKNOWN_MEMBER_ID, Errors.FENCED_INSTANCE_ID, Errors.GROUP_ID_NOT_FOUND);
-
-    private final Admin admin;
-    private final Properties clientProperties;
-    private final AppTraffic traffic;
-
-    TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traffic) {
-        this.admin = admin;
-        this.clientProperties = clientProperties;
-        this.traffic = traffic;
-    }
 
     /** Returns false if a session may still exist. */
     boolean endSessions(Collection<AppMember> members) throws InterruptedException {

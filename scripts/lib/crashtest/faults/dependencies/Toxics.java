@@ -2,10 +2,8 @@ package scripts.lib.crashtest.faults.dependencies;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.history.RunClock;
@@ -122,7 +120,6 @@ final class Toxics {
         private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
         private final Dependent app;
-        private final Set<String> names = new HashSet<>();
         private final List<Call> hits = new ArrayList<>();
 
         /** Is present until the application has handled the records that it had been fed at the latest drop. */
@@ -140,7 +137,6 @@ final class Toxics {
                 return false;
             }
 
-            names.add(call.name());
             hits.add(call);
             hit();
             endAfter(RECOVERY_TIMEOUT);
@@ -149,12 +145,12 @@ final class Toxics {
         }
 
         private boolean isNewKind(Call call) {
-            if (!names.contains(call.name())) {
-                return names.size() < MAX_NAMES;
-            }
             List<Call> namesakes = hits.stream()
                     .filter(earlier -> earlier.name().equals(call.name()))
                     .toList();
+            if (namesakes.isEmpty()) {
+                return hits.stream().map(Call::name).distinct().count() < MAX_NAMES;
+            }
             return namesakes.size() < MAX_KINDS_PER_NAME
                     && namesakes.stream().noneMatch(earlier -> dependency.areAlike(earlier, call));
         }

@@ -65,7 +65,7 @@ final class CallSurvey {
 
     /** Returns true if neither the call nor its transaction writes anything. */
     boolean onlyReads(Point point) {
-        return !point.commitsOffsets()
+        return !point.genericName().commitsOffsets()
                 && !point.genericName().beginsTransaction()
                 && points.stream()
                         .noneMatch(other -> committedBy(other).equals(committedBy(point))

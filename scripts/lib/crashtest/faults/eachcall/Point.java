@@ -28,8 +28,4 @@ record Point(String target, Optional<String> label, int occurrence) {
     CallName genericName() {
         return CallName.of(target, label);
     }
-
-    boolean commitsOffsets() {
-        return genericName().commitsOffsets();
-    }
 }

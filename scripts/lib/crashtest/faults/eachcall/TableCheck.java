@@ -37,17 +37,14 @@ final class TableCheck implements HistoryCheck {
         for (Period period : periods) {
             TableReader reader = new TableReader(history, fates, period, OptionalInt.empty());
             List<Row> rows = reader.rows();
+            List<CallTable.Cell> cells =
+                    rows.stream().flatMap(row -> row.cells().stream()).toList();
             addRows(allRows, rows);
             if (period.end().isPresent()
-                    && rows.stream()
-                            .flatMap(row -> row.cells().stream())
-                            .anyMatch(cell -> cell.gap().equals(Optional.of(Gap.ENDED_EARLY)))) {
+                    && cells.stream().anyMatch(cell -> cell.gap().equals(Optional.of(Gap.ENDED_EARLY)))) {
                 findings.add(Finding.Doubt.earlyEnd("--fail-fast ended the table of calls early."));
             }
-            long tested = rows.stream()
-                    .flatMap(row -> row.cells().stream())
-                    .filter(cell -> cell.fate().hasResult())
-                    .count();
+            long tested = cells.stream().filter(cell -> cell.fate().hasResult()).count();
             findings.add(new Finding.FurtherFaults(Math.max(0, tested - 1)));
 
             findings.addAll(explainFailures(period, reader));
@@ -122,16 +119,12 @@ final class TableCheck implements HistoryCheck {
         }
     }
 
-    private static List<Row> having(List<Row> rows, CallFault fault, Fate fate) {
-        return rows.stream()
-                .filter(row ->
-                        row.cell(fault).filter(cell -> cell.fate() == fate).isPresent())
-                .toList();
-    }
-
     private static List<Finding> describeCoverage(History history, List<Row> rows) {
         List<Finding> findings = new ArrayList<>();
-        int unreached = having(rows, CallFault.CRASH, Fate.NOT_REACHED).size();
+        long unreached = rows.stream()
+                .flatMap(row -> row.cell(CallFault.CRASH).stream())
+                .filter(cell -> cell.fate() == Fate.NOT_REACHED)
+                .count();
         if (unreached > 0) {
             findings.add(new Finding.Caveat(
                     unreached + " of " + Quantity.of(rows.size(), "crash point") + " couldn't be reached."));

@@ -133,7 +133,9 @@ final class TableRun {
 
     /** Most losses happen where one piece of work is stored and the next isn't, so --fail-fast begins there. */
     private boolean followsStoredWork(Point point) {
-        return numberOf(point) > 1 && !survey.continuesTransaction(point) && !point.commitsOffsets();
+        return numberOf(point) > 1
+                && !survey.continuesTransaction(point)
+                && !point.genericName().commitsOffsets();
     }
 
     private String explainMiss(List<Point> tested) {
@@ -206,7 +208,7 @@ final class TableRun {
         }
 
         boolean keepsFailing = fault == CallFault.STOP || fault == CallFault.REBALANCE;
-        if (keepsFailing && point.commitsOffsets() && selection.isWholeTable()) {
+        if (keepsFailing && point.genericName().commitsOffsets() && selection.isWholeTable()) {
             return Optional.of(fault == CallFault.STOP ? Gap.SAME_AS_CRASH : Gap.SAME_AS_PAUSE);
         }
         return keepsFailing && survey.continuesTransaction(point)

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.Instance;
@@ -134,7 +133,7 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
 
         // The commit of a held record may have overtaken its write, and so have come just before the hold.
         stage.record(new WriteHold(
-                TimeUnit.NANOSECONDS.toMillis(stage.clock.nanoTime() - startNanos),
+                stage.clock.since(startNanos).toMillis(),
                 hasCommittedHeldRecord || trigger.hasCommittedDuringHold(),
                 stage.timeouts.commitDelay().toMillis()));
     }

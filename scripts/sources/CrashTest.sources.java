@@ -258,7 +258,6 @@
 //SOURCES ../lib/crashtest/app/AppTimeouts.java
 //SOURCES ../lib/crashtest/app/AppWaits.java
 //SOURCES ../lib/crashtest/app/Awaited.java
-//SOURCES ../lib/crashtest/app/CommitMeasurement.java
 //SOURCES ../lib/crashtest/app/IdleTimer.java
 //SOURCES ../lib/crashtest/app/InputPacing.java
 //SOURCES ../lib/crashtest/app/InputProgress.java
@@ -266,6 +265,7 @@
 //SOURCES ../lib/crashtest/app/InputTopics.java
 //SOURCES ../lib/crashtest/app/Instance.java
 //SOURCES ../lib/crashtest/app/Instances.java
+//SOURCES ../lib/crashtest/app/Launch.java
 //SOURCES ../lib/crashtest/app/Observation.java
 //SOURCES ../lib/crashtest/app/RunPlan.java
 //SOURCES ../lib/crashtest/app/RunState.java
@@ -395,9 +395,7 @@
 //SOURCES ../lib/crashtest/faults/Family.java
 //SOURCES ../lib/crashtest/faults/Injector.java
 //SOURCES ../lib/crashtest/faults/Stage.java
-//SOURCES ../lib/crashtest/faults/StageClock.java
 //SOURCES ../lib/crashtest/faults/StageFault.java
-//SOURCES ../lib/crashtest/faults/StageInput.java
 //SOURCES ../lib/crashtest/faults/Step.java
 //SOURCES ../lib/crashtest/faults/badrecords/BadRecordCheck.java
 //SOURCES ../lib/crashtest/faults/badrecords/BadRecordKind.java
@@ -454,6 +452,7 @@
 //SOURCES ../lib/crashtest/history/Compare.java
 //SOURCES ../lib/crashtest/history/Entry.java
 //SOURCES ../lib/crashtest/history/EntryCodec.java
+//SOURCES ../lib/crashtest/history/EnumWords.java
 //SOURCES ../lib/crashtest/history/Evidence.java
 //SOURCES ../lib/crashtest/history/Exemptions.java
 //SOURCES ../lib/crashtest/history/History.java
@@ -506,6 +505,7 @@
 //SOURCES ../lib/crashtest/options/InputSource.java
 //SOURCES ../lib/crashtest/options/OptionOverrides.java
 //SOURCES ../lib/crashtest/options/ServiceOptions.java
+//SOURCES ../lib/crashtest/options/Usage.java
 //SOURCES ../lib/crashtest/output/IdFinder.java
 //SOURCES ../lib/crashtest/output/IgnoredFields.java
 //SOURCES ../lib/crashtest/output/OutputAdvice.java
@@ -526,6 +526,7 @@
 //SOURCES ../lib/crashtest/report/Timeline.java
 //SOURCES ../lib/crashtest/run/Baseline.java
 //SOURCES ../lib/crashtest/run/BuiltInScenario.java
+//SOURCES ../lib/crashtest/run/CommitMeasurement.java
 //SOURCES ../lib/crashtest/run/CrashScenario.java
 //SOURCES ../lib/crashtest/run/CrashTestRun.java
 //SOURCES ../lib/crashtest/run/CrashTrials.java

@@ -206,9 +206,7 @@
 //SOURCES ../lib/crashtest/faults/Family.java
 //SOURCES ../lib/crashtest/faults/Injector.java
 //SOURCES ../lib/crashtest/faults/Stage.java
-//SOURCES ../lib/crashtest/faults/StageClock.java
 //SOURCES ../lib/crashtest/faults/StageFault.java
-//SOURCES ../lib/crashtest/faults/StageInput.java
 //SOURCES ../lib/crashtest/faults/Step.java
 //SOURCES ../lib/crashtest/faults/badrecords/BadRecordCheck.java
 //SOURCES ../lib/crashtest/faults/badrecords/BadRecordKind.java
@@ -265,6 +263,7 @@
 //SOURCES ../lib/crashtest/history/Compare.java
 //SOURCES ../lib/crashtest/history/Entry.java
 //SOURCES ../lib/crashtest/history/EntryCodec.java
+//SOURCES ../lib/crashtest/history/EnumWords.java
 //SOURCES ../lib/crashtest/history/Evidence.java
 //SOURCES ../lib/crashtest/history/Exemptions.java
 //SOURCES ../lib/crashtest/history/History.java

@@ -19,7 +19,6 @@ import scripts.lib.crashtest.history.OutputRoles;
 
 /** Checks that the output contains the ID of every acknowledged input record. */
 final class IdCheck {
-
     private final List<Finding> findings = new ArrayList<>();
 
     private final History history;
@@ -187,7 +186,7 @@ final class IdCheck {
 
     private void report() {
         String expected = Quantity.of(differences.expected);
-        String valid = exemptions.uncheckedInputs().findAny().isPresent() ? " valid" : "";
+        String valid = exemptions.hasUnchecked() ? " valid" : "";
         int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);

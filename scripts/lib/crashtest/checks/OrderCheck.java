@@ -70,7 +70,7 @@ public final class OrderCheck {
                             "The order within a key. Add --keys 3, which needs {id} in the value."))
                     : List.of();
         }
-        return !history.has(Entry.PeriodEnd.class) ? List.of() : new OrderCheck(history).report();
+        return history.has(Entry.PeriodEnd.class) ? new OrderCheck(history).report() : List.of();
     }
 
     private void add(String name, int index, int period) {

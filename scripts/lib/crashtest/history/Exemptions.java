@@ -58,6 +58,10 @@ public final class Exemptions {
         return unchecked.get(input);
     }
 
+    public boolean hasUnchecked() {
+        return !unchecked.isEmpty();
+    }
+
     public IntStream uncheckedInputs() {
         return unchecked.stream();
     }

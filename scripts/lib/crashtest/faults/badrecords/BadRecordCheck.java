@@ -17,7 +17,6 @@ import scripts.lib.crashtest.history.Period;
 
 /** Says what the application did with each bad record. The other checks cover the valid records around it. */
 final class BadRecordCheck {
-
     private final History history;
     private final Map<Integer, List<String>> destinationsByInput = new HashMap<>();
 

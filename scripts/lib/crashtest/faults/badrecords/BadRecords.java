@@ -35,9 +35,9 @@ public final class BadRecords implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        return !history.has(FedBadRecord.class)
-                ? Optional.of("Malformed records. Add --scenario bad-records.")
-                : Optional.empty();
+        return history.has(FedBadRecord.class)
+                ? Optional.empty()
+                : Optional.of("Malformed records. Add --scenario bad-records.");
     }
 
     @Override

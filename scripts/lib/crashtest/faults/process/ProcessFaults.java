@@ -26,9 +26,9 @@ public final class ProcessFaults implements Family {
 
     @Override
     public Optional<String> describeUntested(History history) {
-        return !history.has(Entry.Crash.class)
-                ? Optional.of("A crash of the application. Add 'crash app' to the scenario.")
-                : Optional.empty();
+        return history.has(Entry.Crash.class)
+                ? Optional.empty()
+                : Optional.of("A crash of the application. Add 'crash app' to the scenario.");
     }
 
     @Override

@@ -112,7 +112,7 @@ class CrashTestContainerTest {
                         "--input in --output out -- RUN IMAGE support.SampleApp {state} commits-first")
                 .exits(Cli.ANOMALY);
 
-        assertTrue(run.text().contains("Wait for the writes before you commit."), run.text());
+        assertTrue(run.text().contains("Wait for the writes before you commit the offset."), run.text());
         assertTrue(Files.exists(run.out().resolve("state-1/started")));
     }
 

@@ -145,7 +145,7 @@ class CrashTestVerdictsTest {
                 run.verdict().whole("input") - rows,
                 run.fault("Crash after a commit").whole("lost"));
         assertEquals("skipped", run.fault("Crash with unacknowledged writes").text("result"));
-        assertTrue(run.text().contains("Store the records before you commit."), run.text());
+        assertTrue(run.text().contains("before it had stored it. Wait for the writes"), run.text());
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class Diagnosis {
         this.trace = trace;
         missing = trace.hit().flatMap(Attempt::usual).map(this::findMissing).orElse(List.of());
         committed = "The application " + (history.hasHttpInput() ? "accepted the request" : "committed the record");
-        beforeCommit = " before you " + (history.hasHttpInput() ? "respond." : "commit.");
+        beforeCommit = " before you " + (history.hasHttpInput() ? "respond." : "commit the offset.");
     }
 
     private List<UsualCall> findMissing(UsualCall hit) {
@@ -335,6 +335,8 @@ public final class Diagnosis {
 
         if (!isInSink && hasCommits() && !(trace.hit().isPresent() ? hasPoller() : mayBeHandedOver())) {
             advice = " Commit the offsets in the same transaction as the output.";
+        } else if (!hasCommits()) {
+            advice = " It commits no offsets to Kafka, so check the offset at which it resumes." + advice;
         }
         return new Conclusion(
                 "The application fetched the record again, and repeated its work." + advice, Mechanism.REPEATED_WORK);

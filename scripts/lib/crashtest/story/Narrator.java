@@ -24,6 +24,9 @@ public final class Narrator {
     private final boolean hasSeveralInstances;
     private final Set<String> told = new HashSet<>();
 
+    /** The instance whose call is held until its crash, or 0. */
+    private int heldInstance;
+
     /** @param hitResult stands beside the call that a fault has hit, in place of the words for its outcome */
     public Narrator(RecordTrace trace, Optional<String> hitResult) {
         this.trace = trace;
@@ -71,11 +74,16 @@ public final class Narrator {
     }
 
     private Story.Line describe(Attempt attempt, int repetitions) {
+        String remark = attempt.instance() == heldInstance && attempt.commitsRecord() ? ", before the crash" : "";
+        if (attempt.outcome() == TraceEvent.Outcome.DISCARDED) {
+            heldInstance = attempt.instance();
+        }
+
         return new Story.Line(
                 attempt.usual().map(call -> String.valueOf(call.number())).orElse(""),
                 attempt.name() + (hasSeveralInstances ? " (instance " + attempt.instance() + ")" : ""),
                 hitResult.filter(text -> attempt.isHit()).orElse(attempt.outcome().text)
-                        + (repetitions > 1 ? ", " + repetitions + " times" : ""));
+                        + (repetitions > 1 ? ", " + repetitions + " times" : remark));
     }
 
     private String describe(TraceEvent event) {
@@ -89,6 +97,7 @@ public final class Narrator {
         } else if (event instanceof Disappearance removal) {
             return "The record disappeared from " + removal.output() + ".";
         } else if (event instanceof Restart restart) {
+            heldInstance = 0;
             return subject + " " + restart.ending().text + ". After the restart:";
         } else if (event instanceof Response response) {
             return switch (response.outcome()) {

@@ -211,9 +211,14 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         return emphasize(crash, crash.fate.inWords(crash.copies));
     }
 
+    /** A failing cell has a story, so it needs a mark only if its own fault isn't to blame. */
+    private Stream<Mark> shownMarks(Cell cell) {
+        return cell.marks.stream().filter(mark -> !cell.fate.fails(guarantee) || mark == Mark.REPEATED_LATER);
+    }
+
     /** Capitals mark the results that fail the run. */
     private String emphasize(Cell cell, String text) {
-        String marks = cell.marks.stream().map(mark -> mark.symbol).collect(Collectors.joining());
+        String marks = shownMarks(cell).map(mark -> mark.symbol).collect(Collectors.joining());
         return (cell.fate.fails(guarantee) ? text.toUpperCase(Locale.ROOT) : text) + marks;
     }
 
@@ -225,10 +230,16 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                 .distinct()
                 .sorted()
                 .forEach(fate -> fate.explanation().ifPresent(lines::add));
-        cells().flatMap(cell -> cell.marks.stream())
+        cells().flatMap(this::shownMarks)
                 .distinct()
                 .sorted()
                 .forEach(mark -> lines.add(mark.symbol + ": " + mark.meaning));
+
+        cells().filter(cell -> cell.fate.hasResult() && cell.fault.compareTo(CallFault.STOP) >= 0)
+                .map(Cell::fault)
+                .distinct()
+                .sorted()
+                .forEach(fault -> lines.add(fault.heading() + " is " + fault.subject + " the call."));
 
         List<Gap> gaps = shownGaps();
         gaps.forEach(gap -> lines.add("(" + (gaps.indexOf(gap) + 1) + ") " + gap.reason));

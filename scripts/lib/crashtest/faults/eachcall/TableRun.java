@@ -111,7 +111,7 @@ final class TableRun {
                         .filter(later -> findObstacle(later.fault, later.point).isEmpty())
                         .count();
                 String name = cell.fault.heading() + " at call " + numberOf(cell.point);
-                say(name + " (" + cell.point.name() + "), " + left + " more to go");
+                say(name + " (" + cell.point.name() + "), then at most " + left + " more");
                 try (Hook wait = stage.awaited.begin("the end of " + name)) {
                     test(cell.fault, cell.point);
                 }

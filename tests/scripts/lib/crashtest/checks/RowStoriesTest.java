@@ -48,9 +48,9 @@ class RowStoriesTest {
     @ParameterizedTest
     @CsvSource({
         "0 5000 10020 14990 40000, 'commits automatically, about every 5 s'",
-        "0 100 200 300 400 500, Wait for the writes before you commit.",
-        "0 1000 4000 12000, Wait for the writes before you commit.",
-        "0 10 20 30 2030 2040 4040, Wait for the writes before you commit."
+        "0 100 200 300 400 500, Wait for the writes before you commit the offset.",
+        "0 1000 4000 12000, Wait for the writes before you commit the offset.",
+        "0 10 20 30 2030 2040 4040, Wait for the writes before you commit the offset."
     })
     void onlyCommitsOnATimerAreCalledAutomatic(String timesMs, String advice) {
         PlantedHistory history = crashAt(4, losingD());
@@ -131,6 +131,6 @@ class RowStoriesTest {
                 .feed(1)
                 .add(new Entry.Write(1, "audit", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(1)));
 
-        assertCause(crashAt(2, history), "Wait for the writes before you commit.");
+        assertCause(crashAt(2, history), "Wait for the writes before you commit the offset.");
     }
 }

@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.run;
 
+import scripts.lib.crashtest.stacks.Wait;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
@@ -74,7 +75,7 @@ class SimulatedStoriesTest {
     /** The last row gets no advice, because call 1 may have stored the record for another thread. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        COMMITS_FIRST | inject crash at db: INSERT | before call 2 was done. Wait for call 2 before you commit.
+        COMMITS_FIRST | inject crash at db: INSERT | before call 2 was done. Wait for call 2 before you commit the offset.
         COMMITS_AT_STOP | inject stop at db: INSERT | even during a shutdown.
         DOES_NOT_WAIT | inject crash at call 2 | committed the record before call 2 was done.
         """)
@@ -105,7 +106,7 @@ class SimulatedStoriesTest {
                         "The application was killed. After the restart:",
                         "Nothing more happened to the record."),
                 steps(story));
-        assertTrue(story.text("conclusion").endsWith("Wait for the writes before you commit."));
+        assertTrue(story.text("conclusion").endsWith("Wait for the writes before you commit the offset."));
     }
 
     @Test
@@ -119,10 +120,10 @@ class SimulatedStoriesTest {
                         "No fault ...",
                         "  lost 0, duplicated 0",
                         "\\[1/2] .* \\.\\.\\.",
-                        "  CRASH at call 1 (db: INSERT), 2 more to go",
-                        "  CRASH at call 2 (Kafka: write to out), 1 more to go",
+                        "  CRASH at call 1 (db: INSERT), then at most 2 more",
+                        "  CRASH at call 2 (Kafka: write to out), then at most 1 more",
                         "    ID \\d+ was lost by a crash before call 2 \\(Kafka: write to out\\)\\.",
-                        "  CRASH at call 3 (Kafka: commit), 0 more to go",
+                        "  CRASH at call 3 (Kafka: commit), then at most 0 more",
                         "  lost 1, duplicated 0, recovery [\\d.]+ s",
                         "\\[2/2] .* \\.\\.\\.",
                         "  lost 0, duplicated 0, recovery [\\d.]+ s"),

@@ -181,7 +181,11 @@ class ScheduleSearchTest {
                 .map(action -> action.keyword() + " " + action.target())
                 .collect(Collectors.toSet());
 
-        assertEquals(2 * DependencyFault.ALL.size(), steps.size(), steps.toString());
+        // 'hang NAME once' isn't drawn, because a released seed must keep its schedules.
+        assertEquals(
+                2 * DependencyFault.ALL.stream().map(Fault::keyword).distinct().count(),
+                steps.size(),
+                steps.toString());
     }
 
     @Test

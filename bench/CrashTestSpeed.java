@@ -62,7 +62,9 @@ final class CrashTestSpeed {
 
         List<String> command = new ArrayList<>(List.of(launcher.toString(), "crash-test", "--out", run.toString()));
         command.addAll(List.of("--input", "orders", "--output", "invoices"));
-        command.addAll(options);
+        options.stream()
+                .filter(option -> scenario.isEmpty() || !option.startsWith("--scenario="))
+                .forEach(command::add);
         command.addAll(scenario);
         command.addAll(List.of("--", application));
         ProcessBuilder builder =

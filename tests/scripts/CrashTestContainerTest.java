@@ -149,7 +149,7 @@ class CrashTestContainerTest {
                         "--input in --output out --instances 2 -- RUN IMAGE support.SampleApp {state}")
                 .exits(Cli.OK);
 
-        assertTrue(run.text().matches("(?s).*Kafka: write to out( +(ok|twice)){6} .*"), run.text());
+        assertTrue(run.text().matches("(?s).*Kafka: write to out( +(ok|twice)){5} +(ok|twice)(\\+R)? .*"), run.text());
     }
 
     @Test

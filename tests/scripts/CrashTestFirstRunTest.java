@@ -114,6 +114,6 @@ class CrashTestFirstRunTest {
         CrashTestOutcome run = run(options, "announces-start", "never-commits").exits(Cli.ANOMALY);
 
         assertEquals(1, run.verdict().whole("lost"), run.text());
-        assertTrue(run.text().contains("never fetched the record again"), run.text());
+        assertTrue(run.text().contains("After a restart, the application didn't fetch the record"), run.text());
     }
 }

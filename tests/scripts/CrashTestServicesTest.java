@@ -159,7 +159,8 @@ class CrashTestServicesTest {
         CrashTestOutcome run =
                 run("inject every fault at each call", options, "transactional").exits(Cli.OK);
 
-        assertTrue(run.text().matches("(?s).*Kafka: write to out( +ok){6} +\\(\\d\\)\n.*"), run.text());
+        // The paused instance exits once the group rejects its commit.
+        assertTrue(run.text().matches("(?s).*Kafka: write to out( +ok){6}(\\+R)? +\\(\\d\\)\n.*"), run.text());
         assertTrue(run.text().matches("(?s).*Kafka: commit( +ok){3} .*"), run.text());
     }
 

@@ -208,8 +208,11 @@ class GeneratedServicesTest {
                 Event row = verdict.objects("calls").get(Integer.parseInt(named.group(1)) - 1);
                 boolean tookEffect = record.effects.stream().anyMatch(effect -> effect.label.equals(row.text("call")));
                 assertEquals(named.group(2) != null, tookEffect, "Wrong call: " + context);
+
+                // If the disturbed call reached its server, the advice may name the later call that is missing.
                 assertTrue(
                         record.disturbedCall == null
+                                || record.disturbance instanceof Treatment.LoseResponse
                                 || record.effects.contains(record.disturbedCall)
                                 || record.disturbedCall.label.equals(row.text("call")),
                         "Another call was disturbed: " + context);

@@ -1,6 +1,5 @@
 package scripts.lib.crashtest.run;
 
-import scripts.lib.crashtest.stacks.Wait;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;

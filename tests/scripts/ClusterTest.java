@@ -79,7 +79,8 @@ class ClusterTest {
             String err = cluster(TestCluster.DATA, "up").err();
             assertTrue(err.startsWith("KAFKA_BOOTSTRAP points to another cluster (prod:9092), "), err);
             System.setProperty("KAFKA_BOOTSTRAP", "localhost:29292");
-            assertEquals("", cluster(TestCluster.DATA, "up").err());
+            String hint = cluster(TestCluster.DATA, "up").err();
+            assertTrue(hint.matches("To watch it in a browser, run: .*dashboard.* -b \\S+ --data-dir .*\\R"), hint);
         } finally {
             System.clearProperty("KAFKA_BOOTSTRAP");
         }

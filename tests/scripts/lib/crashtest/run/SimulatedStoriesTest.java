@@ -74,7 +74,7 @@ class SimulatedStoriesTest {
     /** The last row gets no advice, because call 1 may have stored the record for another thread. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        COMMITS_FIRST | inject crash at db: INSERT | before call 2 was done. Wait for call 2 before you commit the offset.
+        COMMITS_FIRST | inject crash at call 2 | before call 2 was done. Wait for call 2 before you commit the offset.
         COMMITS_AT_STOP | inject stop at db: INSERT | even during a shutdown.
         DOES_NOT_WAIT | inject crash at call 2 | committed the record before call 2 was done.
         """)

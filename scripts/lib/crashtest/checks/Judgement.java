@@ -15,9 +15,18 @@ import scripts.lib.crashtest.history.Period;
 
 /** The verdict of a crash test, which follows from its history alone. */
 public final class Judgement {
-    /** The checks that the families of faults bring. The preconditions come before the general checks. */
+    /**
+     * The checks that families of faults bring.
+     *
+     * @param preconditions check whether the faults can reach the application at all
+     * @param remarks only say what the faults have missed, and also apply to an interrupted run
+     */
     public record FamilyChecks(
             List<HistoryCheck> preconditions, List<HistoryCheck> others, List<HistoryCheck> remarks) {
+        public static FamilyChecks of(HistoryCheck... checks) {
+            return new FamilyChecks(List.of(), List.of(checks), List.of());
+        }
+
         /** The first failure, or else the first doubt, becomes the last line. */
         private List<HistoryCheck> withGeneralChecks() {
             List<HistoryCheck> all = new ArrayList<>(List.of(new EndingCheck()));

@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
-import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
-import scripts.lib.crashtest.report.Section;
 import scripts.lib.experiments.explore.FaultKind;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
@@ -43,11 +41,6 @@ public interface Family {
         return Optional.empty();
     }
 
-    /** Returns how many records of an input file each fault needs besides its period's share. */
-    default int reservedRecords() {
-        return 0;
-    }
-
     /** Returns the family's own scenarios by name. One throws {@link Cli.Exit} if the options leave it nothing. */
     default Map<String, Function<AppTraits, List<Step>>> scenarios() {
         return Map.of();
@@ -68,30 +61,12 @@ public interface Family {
         return (action, app) -> Optional.empty();
     }
 
-    /** Is called once the application has handled its first records. */
-    default void onFirstRecords(Stage stage) {}
-
     /** Returns the family's own kinds of history entries. */
     default List<Class<? extends Entry>> entries() {
         return List.of();
     }
 
-    /** Returns the checks of whether the faults can reach the application at all. They come before the general ones. */
-    default List<HistoryCheck> preconditions() {
-        return List.of();
-    }
-
-    default List<HistoryCheck> checks() {
-        return List.of();
-    }
-
-    /** Returns the checks that only say what the faults have missed. They also apply to an interrupted run. */
-    default List<HistoryCheck> remarks() {
-        return List.of();
-    }
-
-    /** Reads the family's section of the report from a stored verdict, for a run whose history is missing. */
-    default Optional<Section> readSection(Event verdict) {
-        return Optional.empty();
+    default FamilyChecks checks() {
+        return FamilyChecks.of();
     }
 }

@@ -70,7 +70,7 @@ final class Baseline {
         }
         stage.pacing.describeReduction().ifPresent(stage::record);
 
-        Families.ALL.forEach(family -> family.onFirstRecords(stage));
+        Families.onFirstRecords(stage);
         recognizeMirror();
         requireProxiedWrites();
         if (hasMissingIds()) {

@@ -83,7 +83,7 @@ final class CrashScenario {
     }
 
     int reservedRecords() {
-        return faults().mapToInt(action -> Families.of(action).reservedRecords())
+        return faults().mapToInt(Families::reservedRecords)
                 .sum();
     }
 

@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.run;
 
+import scripts.lib.crashtest.faults.Stage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,9 @@ public final class Families {
     public static final EntryCodec CODEC = new EntryCodec(collect(Family::entries));
 
     static final Judgement.FamilyChecks CHECKS = new Judgement.FamilyChecks(
-            collect(Family::preconditions), collect(Family::checks), collect(Families::remarksOf));
+            collect(family -> family.checks().preconditions()),
+            collect(family -> family.checks().others()),
+            collect(Families::remarksOf));
 
     /** If no fault claims a line, the first one with its keyword parses it, so the lab's order comes first. */
     static final List<Fault> FAULTS = Stream.concat(
@@ -59,7 +62,8 @@ public final class Families {
                 .filter(text -> !history.header.faultless())
                 .<Finding>map(Finding.Untested::new)
                 .toList();
-        return Stream.concat(family.remarks().stream(), Stream.of(coverage)).toList();
+        return Stream.concat(family.checks().remarks().stream(), Stream.of(coverage))
+                .toList();
     }
 
     /** The action must be a fault. */
@@ -71,7 +75,15 @@ public final class Families {
                 .orElseThrow();
     }
 
-    public static Judgement judge(History history) {
+    static int reservedRecords(ScenarioAction action) {
+return of(action) instanceof CallFaults ? CallFaults.RESERVED_RECORDS : 0;
+}
+
+static void onFirstRecords(Stage stage) {
+Dependencies.recordUse(stage);
+}
+
+public static Judgement judge(History history) {
         return new Judgement(history, CHECKS);
     }
 
@@ -81,9 +93,7 @@ public final class Families {
 
     /** Returns the report for a run that may turn out to be a crash test. */
     public static CrashTestModel newPage() {
-        return new CrashTestModel(verdict -> ALL.stream()
-                .flatMap(family -> family.readSection(verdict).stream())
-                .toList());
+        return new CrashTestModel(CallFaults::readSections);
     }
 
     /** Judges a stored run again, if it has a history. */

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
@@ -46,9 +45,6 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** The input runs for this long before a fault, so that the application is busy. */
     private static final Duration LEAD_TIME = Duration.ofMillis(300);
 
-    /** After this time, a fault on the cluster has met the records in flight, and the run only waits for Kafka. */
-    private static final Duration CLUSTER_IMPACT_TIME = Duration.ofSeconds(1);
-
     /** Each fault gets at least a second of input, for which such an application needs this many seconds. */
     private static final int SLOW_FACTOR = 10;
 
@@ -69,6 +65,20 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         void say(String line);
     }
 
+    /** The period that is running. It has several faults if they overlap. */
+    private static final class OpenPeriod {
+        final Hook awaited;
+        boolean hasHitApp;
+        boolean hasCaughtUp;
+
+        /** Finding a node can take a second, so a fault on the cluster is recorded only once it has hit. */
+        boolean isClusterFaultPending;
+
+        OpenPeriod(Hook awaited) {
+            this.awaited = awaited;
+        }
+    }
+
     final RunningApp app;
 
     private final RunState state;
@@ -77,6 +87,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private final AppDrain drain;
     private final Baseline baseline;
     private final Stage stage;
+    private final ClusterImpact impact;
     private final Map<Family, Injector> injectors = new LinkedHashMap<>();
     private final Deque<ActiveFault> expiring = new ArrayDeque<>();
 
@@ -86,23 +97,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     /** Keeps --max-stall from counting before the first fault, and while a fault acts on the application itself. */
     private Hook stallLimitSuspension;
 
-    /** When the latest fault was injected, if the run has only been waiting for Kafka since then. */
-    private volatile OptionalLong waitingSinceNanos = OptionalLong.empty();
-
     private boolean isEndExplained;
 
     /** Counts the scenario's faults so far, including the skipped ones. */
     private int faultNumber;
 
-    private Hook periodWait = () -> {};
-    private boolean hasFailed;
-    private boolean isInPeriod;
-    private boolean hasHitApp;
-    private boolean isOnlyKafkaAwaited;
-    private boolean hasCaughtUp;
-
-    /** Finding a node can take a second, so a fault on the cluster is recorded only once it has hit. */
-    private boolean isClusterFaultPending;
+    /** This is null between two periods. */
+    private OpenPeriod period;
 
     /** @param scenario has the most faults that the run can get */
     PeriodLoop(RunningApp app, CrashScenario scenario, InputThrottle.Rate rate, Surroundings surroundings) {
@@ -114,17 +115,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         drain = new AppDrain(app);
         stage = new Stage(app, drain, pacing, surroundings::say);
         baseline = new Baseline(stage);
+        impact = new ClusterImpact(state);
 
         Families.ALL.forEach(family -> injectors.put(family, family.join(stage)));
         state.excuses.excuseWhile(this::isLastingFaultActive);
         state.excuses.excuseWhile(surroundings::isNodeDown);
-        pacing.throttle.idleWhile(this::isIdle);
+        pacing.throttle.idleWhile(impact::isOver);
         stallLimitSuspension = state.excuses.suspendLimit();
-    }
-
-    private boolean isIdle() {
-        return waitingSinceNanos.stream()
-                .anyMatch(start -> state.clock.since(start).compareTo(CLUSTER_IMPACT_TIME) > 0);
     }
 
     /** Returns the objects whose capabilities a step can ask for. */
@@ -177,31 +174,23 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     private void openWithoutFault(String title) {
         surroundings.say(title + " ...");
-        open(title);
-    }
-
-    private void open(String title) {
         app.startPeriod(title);
-        isInPeriod = true;
-        hasHitApp = false;
+        period = new OpenPeriod(() -> {});
     }
 
     private void close() throws Exception {
         app.endPeriod(drain.settleIfRecordsAreEqual());
         injectors.values().forEach(Injector::onPeriodEnd);
-        isInPeriod = false;
-        periodWait.close();
+        period.awaited.close();
+        period = null;
 
-        if (app.feeder().count() <= MAX_RECORDS_FOR_PROGRESS
-                || state.plan.limits().failsFast()) {
-            showRow();
+        if (app.feeder().count() <= MAX_RECORDS_FOR_PROGRESS) {
+            surroundings.say("  " + ResultTexts.describeLastRow(resultSoFar()));
         }
     }
 
-    private void showRow() {
-        CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
-        surroundings.say("  " + ResultTexts.describeLastRow(soFar));
-        hasFailed = soFar.verdict() == Verdict.Result.FAIL;
+    private CrashResult resultSoFar() {
+        return ResultBuilder.from(Families.judge(app.history()));
     }
 
     private boolean isLastingFaultActive() {
@@ -212,18 +201,18 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private boolean overlaps(ScenarioAction action, boolean hitsApp) {
         boolean followsWireFault = action.isWireFault()
                 && scenario.before(action).filter(ScenarioAction::isWireFault).isPresent();
-        return (isLastingFaultActive() || followsWireFault) && !(hasHitApp && hitsApp);
+        return (isLastingFaultActive() || followsWireFault) && !(period.hasHitApp && hitsApp);
     }
 
     @Override
     public boolean prepareFault(ScenarioAction action, String title) throws Exception {
         Family family = Families.of(action);
         boolean hitsApp = family.targetOf(action) == Entry.FaultTarget.APP;
-        if (isInPeriod && !overlaps(action, hitsApp)) {
+        if (period != null && !overlaps(action, hitsApp)) {
             finishPeriod();
         }
 
-        if (hasFailed && state.plan.limits().failsFast()) {
+        if (period == null && state.plan.limits().failsFast() && resultSoFar().verdict() == Verdict.Result.FAIL) {
             isEndExplained = true;
             app.record(new Entry.Note("--fail-fast skipped the faults after the first failure."));
             throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");
@@ -231,32 +220,38 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         faultNumber++;
         String counter = "[" + faultNumber + "/" + scenario.faultCount() + "] ";
-        int line = action.position().line();
         Optional<String> reason =
                 injectors.get(family).whyInapplicable(action, traits()).or(() -> whyUnsupported(action));
         if (reason.isPresent()) {
-            app.record(new Entry.Skipped(title, line, reason.get()));
+            app.record(new Entry.Skipped(title, action.position().line(), reason.get()));
             surroundings.say(counter + title + ": skipped");
             return false;
         }
 
-        // A scenario that gives a fault a duration wants to see it under load.
-        boolean isClusterHit = family.targetOf(action) == Entry.FaultTarget.CLUSTER;
-        isOnlyKafkaAwaited = isClusterHit && action.duration() == null && !scenario.hasWaitAfter(action);
-        boolean wasIdle = isIdle();
-        waitingSinceNanos = OptionalLong.empty();
+        surroundings.say(counter + title + " ...");
+        leadUpTo(action, title, family);
+        return true;
+    }
+
+    /** Records the fault, and makes sure that the application is busy when it hits. */
+    private void leadUpTo(ScenarioAction action, String title, Family family) throws Exception {
+        Entry.FaultTarget target = family.targetOf(action);
+        boolean isClusterHit = target == Entry.FaultTarget.CLUSTER;
+        boolean wasIdle = impact.isOver();
+        impact.prepare(action, scenario);
         surroundings.watchCluster(isClusterHit || surroundings.isFaultActive());
 
-        boolean isFirst = !isInPeriod;
-        surroundings.say(counter + title + " ...");
+        boolean isFirst = period == null;
         if (isFirst) {
-            open(title);
-            periodWait = state.awaited.begin(isClusterHit ? "Kafka to recover" : "the fault to hit and to end");
+            app.startPeriod(title);
+            period = new OpenPeriod(
+                    state.awaited.begin(isClusterHit ? "Kafka to recover" : "the fault to hit and to end"));
         }
         boolean hasHeading =
                 scenario.before(action).filter(ScenarioAction::isHeading).isPresent();
         String name = action.isWireFault() && !hasHeading ? action.text() : title;
-        app.record(new Entry.Fault(title, name, action.keyword(), family.targetOf(action), line));
+        app.record(new Entry.Fault(
+                title, name, action.keyword(), target, action.position().line()));
         if (isFirst) {
             pacing.startFault();
         }
@@ -265,16 +260,15 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         }
         injectors.get(family).aim(action);
 
-        hasHitApp |= hitsApp;
-        hasCaughtUp = false;
-        isClusterFaultPending = isClusterHit;
+        period.hasCaughtUp = false;
+        period.isClusterFaultPending = isClusterHit;
         if (!action.affectsApp() && !isClusterHit) {
             app.record(new Entry.Injected(state.clock.now()));
         }
-        if (hitsApp) {
+        if (target == Entry.FaultTarget.APP) {
+            period.hasHitApp = true;
             suspendStallLimit();
         }
-        return true;
     }
 
     private static Optional<String> whyUnsupported(ScenarioAction action) {
@@ -290,13 +284,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     @Override
     public void onFault(Injection injection) {
-        if (isClusterFaultPending) {
-            isClusterFaultPending = false;
+        if (period.isClusterFaultPending) {
+            period.isClusterFaultPending = false;
             app.record(new Entry.Injected(state.clock.now()));
         }
         injectors.values().forEach(Injector::onInjected);
         stallLimitSuspension.close();
-        waitingSinceNanos = isOnlyKafkaAwaited ? OptionalLong.of(state.clock.nanoTime()) : OptionalLong.empty();
+        impact.onHit();
         injection.lasting().filter(ActiveFault::expires).ifPresent(expiring::add);
     }
 
@@ -332,7 +326,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     /** Ends the last fault's period, and feeds the rest of an input file. */
     void finishScenario() throws Exception {
-        if (isInPeriod) {
+        if (period != null) {
             awaitEffects();
             injectors.values().forEach(Injector::stop);
             finishPeriod();
@@ -347,15 +341,14 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     @Override
     public void awaitCaughtUp(LabJournal.Since since) throws Exception {
-        if (isInPeriod && !hasCaughtUp) {
+        if (period != null && !period.hasCaughtUp) {
             awaitEffects();
 
             // An application may commit only after a number of records, so it catches up at the full rate.
-            OptionalLong earlierWait = waitingSinceNanos;
-            waitingSinceNanos = OptionalLong.empty();
-            drain.awaitCaughtUp();
-            waitingSinceNanos = earlierWait;
-            hasCaughtUp = !isLastingFaultActive();
+            try (Hook fullRate = impact.prolong()) {
+                drain.awaitCaughtUp();
+            }
+            period.hasCaughtUp = !isLastingFaultActive();
         }
     }
 
@@ -369,7 +362,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         app.feeder().pause();
         injectors.values().forEach(Injector::stop);
         suspendStallLimit();
-        if (isInPeriod) {
+        if (period != null) {
             app.tryReread();
             return;
         }

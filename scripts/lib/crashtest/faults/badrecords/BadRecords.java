@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Injector;
@@ -72,7 +72,7 @@ public final class BadRecords implements Family {
     }
 
     @Override
-    public List<HistoryCheck> checks() {
-        return List.of(BadRecordCheck::check);
+    public FamilyChecks checks() {
+        return FamilyChecks.of(BadRecordCheck::check);
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.checks.Finding;
-import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Stage;
@@ -110,8 +110,8 @@ public final class Dependencies implements Family {
                 .toList();
     }
 
-    @Override
-    public void onFirstRecords(Stage stage) {
+    /** Records which proxies the application has used for its first records. */
+    public static void recordUse(Stage stage) {
         stage.plan.servers().dependencies().stream()
                 .map(stage.calls::server)
                 .forEach(server -> stage.record(new DependencyUse(server.name(), server.address(), server.isUsed())));
@@ -123,18 +123,11 @@ public final class Dependencies implements Family {
     }
 
     @Override
-    public List<HistoryCheck> checks() {
-        return List.of(HungCall::check);
-    }
-
-    @Override
-    public List<HistoryCheck> preconditions() {
-        return List.of(new DependencyCheck());
-    }
-
-    @Override
-    public List<HistoryCheck> remarks() {
-        return List.of(Dependencies::listUndeclaredServers, Dependencies::listUntouchedServers);
+    public FamilyChecks checks() {
+        return new FamilyChecks(
+                List.of(new DependencyCheck()),
+                List.of(HungCall::check),
+                List.of(Dependencies::listUndeclaredServers, Dependencies::listUntouchedServers));
     }
 
     private static List<Finding> listUntouchedServers(History history) {

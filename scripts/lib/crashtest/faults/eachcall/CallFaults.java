@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.calls.CallName;
-import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Injector;
@@ -27,6 +27,9 @@ import scripts.lib.faults.model.Typos;
 
 /** The faults at the calls for one record. */
 public final class CallFaults implements Family {
+/** A step needs this many records of an input file besides its period's share. */
+public static final int RESERVED_RECORDS = TableRun.RESERVED_RECORDS;
+
     private static final StageFault CRASH_POINTS = new StageFault(
             "crash app at each call",
             "Crash before each call",
@@ -50,11 +53,6 @@ public final class CallFaults implements Family {
         return name.length == 1 || targets.contains(name[0])
                 ? Optional.empty()
                 : Optional.of("'" + name[0] + "' is neither Kafka nor a dependency." + Typos.suggest(name[0], targets));
-    }
-
-    @Override
-    public int reservedRecords() {
-        return TableRun.RESERVED_RECORDS;
     }
 
     @Override
@@ -114,12 +112,12 @@ public final class CallFaults implements Family {
     }
 
     @Override
-    public List<HistoryCheck> checks() {
-        return List.of(new TableCheck());
+    public FamilyChecks checks() {
+        return FamilyChecks.of(new TableCheck());
     }
 
-    @Override
-    public Optional<Section> readSection(Event verdict) {
-        return CallTable.read(verdict);
+    /** Reads the table from a stored verdict, for a run whose history is missing. */
+    public static List<Section> readSections(Event verdict) {
+        return CallTable.read(verdict).stream().toList();
     }
 }

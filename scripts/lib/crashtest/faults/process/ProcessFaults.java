@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.crashtest.checks.Finding;
-import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Injector;
@@ -81,8 +81,8 @@ public final class ProcessFaults implements Family {
     }
 
     @Override
-    public List<HistoryCheck> remarks() {
-        return List.of(ProcessFaults::checkHolds);
+    public FamilyChecks checks() {
+        return new FamilyChecks(List.of(), List.of(), List.of(ProcessFaults::checkHolds));
     }
 
     /** A correct application waits for its writes, so a hold without a commit matters only if it was too short. */

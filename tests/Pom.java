@@ -19,9 +19,6 @@ final class Pom {
 
     private static final Path TEST_RUNNER = Path.of("tests", "AllTests.java");
 
-    /** The shared build compiles every source, and Completion's list names every resource. */
-    private static final Path COMPLETE_LIST = Path.of("scripts", "sources", "Completion.sources.java");
-
     /** A directory of resources, and the directory on the class path that they are copied to. */
     private record ResourceDirectory(String source, String target) {}
 
@@ -78,14 +75,14 @@ final class Pom {
     private static List<String> resources() throws IOException {
         Map<String, ResourceDirectory> directories = new TreeMap<>();
         Map<String, Set<String>> patterns = new TreeMap<>();
-        for (String declaration : SourceLists.directives(COMPLETE_LIST, "//FILES ")) {
+        for (String declaration : SourceLists.allResources()) {
             String[] targetAndSource = declaration.split("=");
             // The placeholder signature is only for JBang's export. Maven removes the real one instead.
             if (targetAndSource[0].startsWith("META-INF/")) {
                 continue;
             }
 
-            Path source = COMPLETE_LIST.resolveSibling(targetAndSource[1]).normalize();
+            Path source = SourceLists.LISTS.resolve(targetAndSource[1]).normalize();
             ResourceDirectory directory = new ResourceDirectory(parent(source), parent(Path.of(targetAndSource[0])));
             String key = directory.toString();
             directories.put(key, directory);

@@ -11,11 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,12 +32,14 @@ import javax.tools.ToolProvider;
  * these lists because it can't expand globs over HTTP. All paths are relative to the repository root, which must be the
  * working directory.
  *
+ * <p>A list includes the smaller lists that it needs in full, instead of repeating their lines.
+ *
  * <p>A class declares its resources as {@code //RESOURCES [CLASS_PATH_DIRECTORY/=]GLOB}, and sources that it loads by
  * name as {@code //REQUIRES GLOB}.
  */
 final class SourceLists {
     private static final Path SCRIPTS = Path.of("scripts");
-    private static final Path LISTS = SCRIPTS.resolve("sources");
+    static final Path LISTS = SCRIPTS.resolve("sources");
     private static final String LIST_SUFFIX = ".sources.java";
     private static final String RESOURCES = "//RESOURCES ";
     private static final String REQUIRES = "//REQUIRES ";
@@ -44,7 +48,19 @@ final class SourceLists {
     private static final Path DOCKER_CLIENT_USER = SCRIPTS.resolve("KillNode.java");
 
     /** The placeholder file explains why a fat JAR needs it. */
-    private static final String SIGNATURE_PLACEHOLDER = "//FILES META-INF/BC2048KE.DSA=../lib/BC2048KE.DSA\n";
+    private static final String SIGNATURE_PLACEHOLDER = "//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA";
+
+    /** Several scripts use these classes, so each gets a list for them to include. This doesn't affect any build. */
+    private static final List<String> SHARED_CLASSES = List.of(
+            "scripts.lib.analysis.outage.OutageAnalysis",
+            "scripts.lib.analysis.report.ReportPage",
+            "scripts.lib.checks.delivery.DeliveryCheck",
+            "scripts.lib.clients.witness.WitnessProxy",
+            "scripts.lib.cluster.embedded.LocalCluster",
+            "scripts.lib.core.cli.Cli",
+            "scripts.lib.crashtest.run.Families",
+            "scripts.lib.experiments.engine.Engine",
+            "scripts.lib.faults.timeline.FaultTimeline");
 
     private final Map<String, Path> filesByClass = new TreeMap<>();
     private final Map<Path, Set<Path>> dependencies = new HashMap<>();
@@ -96,14 +112,57 @@ final class SourceLists {
     private Map<Path, String> generate() throws IOException {
         parseSources();
 
-        Map<Path, String> lists = new TreeMap<>();
+        Map<Path, Set<String>> linesByFile = new TreeMap<>();
         for (Path file : filesByClass.values()) {
             if (file.getParent().equals(SCRIPTS) && !dependencies.get(file).isEmpty()) {
-                String name = file.getFileName().toString().replace(".java", LIST_SUFFIX);
-                lists.put(LISTS.resolve(name), listFor(file));
+                linesByFile.put(file, linesFor(file));
+                linesByFile.get(file).remove(sourceLine(file));
             }
         }
+        for (String name : SHARED_CLASSES) {
+            Path file = Objects.requireNonNull(filesByClass.get(name), "SHARED_CLASSES names a missing class: " + name);
+            linesByFile.put(file, linesFor(file));
+        }
+
+        Map<Path, String> lists = new TreeMap<>();
+        linesByFile.forEach((file, lines) -> lists.put(
+                listOf(file),
+                "// Generated for " + file + " by './jbang format'. Do not edit.\n"
+                        + String.join("\n", withIncludes(lines, linesByFile)) + "\n"));
         return lists;
+    }
+
+    private static List<String> withIncludes(Set<String> needed, Map<Path, Set<String>> linesByFile) {
+        List<Path> largestFirst = new ArrayList<>(linesByFile.keySet());
+        largestFirst.sort(Comparator.comparingInt(file -> -linesByFile.get(file).size()));
+
+        List<String> lines = new ArrayList<>();
+        SortedSet<String> remaining = new TreeSet<>(needed);
+        for (Path file : largestFirst) {
+            Set<String> part = linesByFile.get(file);
+            if (part.size() < needed.size() && needed.containsAll(part) && remaining.removeAll(part)) {
+                lines.add(sourceLine(listOf(file)));
+            }
+        }
+        lines.addAll(remaining);
+        return lines;
+    }
+
+    private static Path listOf(Path file) {
+        return LISTS.resolve(file.getFileName().toString().replace(".java", LIST_SUFFIX));
+    }
+
+    private static String sourceLine(Path file) {
+        return "//SOURCES " + LISTS.relativize(file);
+    }
+
+    /** Returns every list's resources as {@code TARGET=SOURCE}. The source is relative to {@link #LISTS}. */
+    static Set<String> allResources() throws IOException {
+        Set<String> resources = new TreeSet<>();
+        for (Path list : expand(LISTS.resolve("*" + LIST_SUFFIX))) {
+            resources.addAll(directives(list, "//FILES "));
+        }
+        return resources;
     }
 
     private void parseSources() throws IOException {
@@ -158,21 +217,16 @@ final class SourceLists {
         return files;
     }
 
-    private String listFor(Path script) throws IOException {
-        SortedSet<String> sources = new TreeSet<>();
-        SortedSet<String> resources = new TreeSet<>();
-        for (Path source : transitiveDependencies(script)) {
-            if (!source.equals(script)) {
-                sources.add("//SOURCES " + LISTS.relativize(source) + "\n");
-            }
-            resources.addAll(resourceLines(source));
+    private Set<String> linesFor(Path file) throws IOException {
+        Set<String> lines = new HashSet<>();
+        for (Path source : transitiveDependencies(file)) {
+            lines.add(sourceLine(source));
+            lines.addAll(resourceLines(source));
             if (source.equals(DOCKER_CLIENT_USER)) {
-                resources.add(SIGNATURE_PLACEHOLDER);
+                lines.add(SIGNATURE_PLACEHOLDER);
             }
         }
-        return "// Generated for " + script + " by './jbang format'. Do not edit.\n"
-                + String.join("", sources)
-                + String.join("", resources);
+        return lines;
     }
 
     private Set<Path> transitiveDependencies(Path script) {
@@ -193,7 +247,7 @@ final class SourceLists {
             int separator = declaration.indexOf('=');
             String directory = declaration.substring(0, Math.max(separator, 0));
             for (Path file : expand(source.resolveSibling(declaration.substring(separator + 1)))) {
-                lines.add("//FILES " + directory + file.getFileName() + "=" + LISTS.relativize(file) + "\n");
+                lines.add("//FILES " + directory + file.getFileName() + "=" + LISTS.relativize(file));
             }
         }
         return lines;

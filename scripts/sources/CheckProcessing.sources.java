@@ -1,4 +1,5 @@
 // Generated for scripts/CheckProcessing.java by './jbang format'. Do not edit.
+//SOURCES Cli.sources.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/LogCheck.java
 //SOURCES ../lib/checks/log/LogConsumer.java
@@ -32,28 +33,10 @@
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
-//SOURCES ../lib/core/cli/Cli.java
-//SOURCES ../lib/core/cli/Clients.java
-//SOURCES ../lib/core/cli/ConnectionOptions.java
-//SOURCES ../lib/core/cli/Endpoint.java
-//SOURCES ../lib/core/cli/EventRecords.java
-//SOURCES ../lib/core/cli/ExitCodes.java
-//SOURCES ../lib/core/cli/Failures.java
-//SOURCES ../lib/core/cli/HelpLayout.java
-//SOURCES ../lib/core/cli/InputParser.java
-//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/NetworkClients.java
-//SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/OptionGroups.java
-//SOURCES ../lib/core/cli/Output.java
-//SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/Standalone.java
-//SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java

@@ -1,25 +1,4 @@
 // Generated for scripts/CompareSettings.java by './jbang format'. Do not edit.
-//SOURCES ../PerfTest.java
-//SOURCES ../lib/clients/perf/LoadSeries.java
-//SOURCES ../lib/core/cli/Cli.java
-//SOURCES ../lib/core/cli/ClientHints.java
-//SOURCES ../lib/core/cli/Clients.java
-//SOURCES ../lib/core/cli/ConnectionOptions.java
-//SOURCES ../lib/core/cli/Endpoint.java
-//SOURCES ../lib/core/cli/EventRecords.java
-//SOURCES ../lib/core/cli/ExitCodes.java
-//SOURCES ../lib/core/cli/Failures.java
-//SOURCES ../lib/core/cli/HelpLayout.java
-//SOURCES ../lib/core/cli/InputParser.java
-//SOURCES ../lib/core/cli/Invocation.java
-//SOURCES ../lib/core/cli/LabCluster.java
-//SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/OptionGroups.java
-//SOURCES ../lib/core/cli/Output.java
-//SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/Standalone.java
-//SOURCES ../lib/core/cli/StandardStream.java
-//SOURCES ../lib/core/cli/TerminalWidth.java
+//SOURCES FindMaxRate.sources.java
 //SOURCES ../lib/core/cli/TextTable.java
-//SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/util/Spread.java

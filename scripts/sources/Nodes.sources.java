@@ -1,4 +1,6 @@
 // Generated for scripts/Nodes.java by './jbang format'. Do not edit.
+//SOURCES Cli.sources.java
+//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
 //SOURCES ../KillNode.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/LinkEvents.java
@@ -6,25 +8,7 @@
 //SOURCES ../lib/cluster/network/LinkRouting.java
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
-//SOURCES ../lib/core/cli/Cli.java
-//SOURCES ../lib/core/cli/Clients.java
-//SOURCES ../lib/core/cli/ConnectionOptions.java
-//SOURCES ../lib/core/cli/Endpoint.java
-//SOURCES ../lib/core/cli/EventRecords.java
-//SOURCES ../lib/core/cli/ExitCodes.java
-//SOURCES ../lib/core/cli/Failures.java
-//SOURCES ../lib/core/cli/HelpLayout.java
-//SOURCES ../lib/core/cli/InputParser.java
-//SOURCES ../lib/core/cli/Invocation.java
-//SOURCES ../lib/core/cli/LabCluster.java
-//SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/OptionGroups.java
-//SOURCES ../lib/core/cli/Output.java
-//SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/Standalone.java
-//SOURCES ../lib/core/cli/StandardStream.java
-//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/Event.java
@@ -36,4 +20,3 @@
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/RunLock.java
-//FILES META-INF/BC2048KE.DSA=../lib/BC2048KE.DSA

@@ -1,4 +1,7 @@
 // Generated for scripts/ProbeCluster.java by './jbang format'. Do not edit.
+//SOURCES Cli.sources.java
+//FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
+//FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties
 //SOURCES ../lib/cluster/probe/Probe.java
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
@@ -7,26 +10,6 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/core/cli/Cli.java
-//SOURCES ../lib/core/cli/Clients.java
-//SOURCES ../lib/core/cli/ConnectionOptions.java
-//SOURCES ../lib/core/cli/Endpoint.java
-//SOURCES ../lib/core/cli/EventRecords.java
-//SOURCES ../lib/core/cli/ExitCodes.java
-//SOURCES ../lib/core/cli/Failures.java
-//SOURCES ../lib/core/cli/HelpLayout.java
-//SOURCES ../lib/core/cli/InputParser.java
-//SOURCES ../lib/core/cli/Invocation.java
-//SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Messages.java
-//SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/OptionGroups.java
-//SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/Plurals.java
-//SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/Standalone.java
-//SOURCES ../lib/core/cli/StandardStream.java
-//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/events/EventFields.java
-//FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
-//FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties

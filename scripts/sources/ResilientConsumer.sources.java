@@ -1,4 +1,5 @@
 // Generated for scripts/ResilientConsumer.java by './jbang format'. Do not edit.
+//SOURCES Cli.sources.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java
@@ -17,28 +18,10 @@
 //SOURCES ../lib/clients/group/ShareMember.java
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
-//SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ClientHints.java
-//SOURCES ../lib/core/cli/Clients.java
-//SOURCES ../lib/core/cli/ConnectionOptions.java
-//SOURCES ../lib/core/cli/Endpoint.java
-//SOURCES ../lib/core/cli/EventRecords.java
-//SOURCES ../lib/core/cli/ExitCodes.java
-//SOURCES ../lib/core/cli/Failures.java
-//SOURCES ../lib/core/cli/HelpLayout.java
-//SOURCES ../lib/core/cli/InputParser.java
-//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
-//SOURCES ../lib/core/cli/LabCluster.java
-//SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/OptionGroups.java
-//SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/Printer.java
-//SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/Standalone.java
-//SOURCES ../lib/core/cli/StandardStream.java
-//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/Event.java

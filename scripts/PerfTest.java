@@ -3150,7 +3150,7 @@ public class PerfTest implements Callable<Integer> {
             parameterListHeading = "%nArguments:%n",
             optionListHeading = "%nOptions:%n")
     public static class Output {
-        public static final String VERSION = "0.2.0";
+        public static final String VERSION = "0.3.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         parameterListHeading = "%nArguments:%n",
         optionListHeading = "%nOptions:%n")
 public class Output {
-    public static final String VERSION = "0.2.0";
+    public static final String VERSION = "0.3.0";
     public static final PrintWriter STDOUT = new PrintWriter(System.out, true, UTF_8);
     public static final PrintWriter STDERR = new PrintWriter(System.err, true, UTF_8);
 

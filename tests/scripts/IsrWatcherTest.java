@@ -75,6 +75,15 @@ class IsrWatcherTest {
     }
 
     @Test
+    void aSingleSnapshotNamesTheMissingPermissionEvenIfTheFirstRequestTimesOut() throws Exception {
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        brokers.ignoredQuorumRequests.set(1);
+        brokers.isMetadataAdvancing = true;
+
+        assertEquals(WatchIsr.Status.DENIED, watcher.snapshot().quorum().status());
+    }
+
+    @Test
     void onlyAClusterWithAnAuthorizerMayHideTopics() throws Exception {
         Snapshot now = await(WatchIsr.Until.IN_SYNC);
         assertTrue(watcher.mayHideTopics(now), "the broker doesn't report whether it has an authorizer");

@@ -347,7 +347,7 @@
           <!-- These are the tags of tests/support/TestTier.java that keep a test out of the unit tests. -->
           <excludedGroups>
             apps,browser,docker,faults,kubernetes,lab,nightly,readme,records,releases,screen,shapes,shell,slow,soak,
-            windows
+            weekly,windows
           </excludedGroups>
           <!-- The tests start child JVMs with their own class path. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>

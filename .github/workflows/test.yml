@@ -27,6 +27,12 @@ jobs:
           java-version: 17
       - run: ./jbang test
 
+  rest:
+    name: The linters, the compatibility test, crash-test and the other commands
+    uses: ./.github/workflows/ci-run.yml
+    with:
+      arguments: --rest --no-skips -v
+
   windows:
     name: A short lab on Windows
     runs-on: windows-latest

@@ -40,7 +40,7 @@ import toolkit.DocumentsTest;
  * repeat these runs with longer scenarios and further variants.
  */
 @Tag("apps")
-@Tag("nightly")
+@Tag("weekly")
 class FrameworksTest {
     /** The commands call python3, and only Debian's Python has the modules. */
     private static final Map<String, String> SYSTEM_PYTHON = Map.of("PATH", "/usr/bin:" + System.getenv("PATH"));

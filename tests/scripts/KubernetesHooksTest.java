@@ -26,7 +26,7 @@ import support.TestKubernetes;
 /** Runs the guide's kill and pause commands on a real Kubernetes cluster. */
 @Tag("kubernetes")
 @ExtendWith(TestKubernetes.class)
-@Tag("nightly")
+@Tag("weekly")
 class KubernetesHooksTest {
     private static final String KILL = "./jbang kill-node controller";
     private static final String PAUSE = "./jbang kill-node 2 --mode pause";

@@ -27,7 +27,7 @@ import support.TestKubernetes;
 /** Runs the guide's load test, {@code examples/kubernetes/load-test.sh}, on a real Kubernetes cluster. */
 @Tag("kubernetes")
 @ExtendWith(TestKubernetes.class)
-@Tag("nightly")
+@Tag("weekly")
 class KubernetesLoadTest {
     private static final int PODS = 2;
     private static final int RECORDS_PER_POD = 3_000;

@@ -28,7 +28,7 @@ import support.TestCluster;
 
 /** Runs whole labs, network faults and the first tier of the tests in a {@link MacOsImitation}. */
 @Tag("shapes")
-@Tag("nightly")
+@Tag("weekly")
 class MacOsImitationTest {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(8);
     private static final int FIRST_TIER_TIMEOUT_MINUTES = 15;

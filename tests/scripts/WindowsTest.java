@@ -31,7 +31,7 @@ import support.Wine;
  * passes through Wine's server, so a cluster needs the whole machine.
  */
 @Tag("windows")
-@Tag("nightly")
+@Tag("weekly")
 class WindowsTest {
     private static final String TOPIC = "on-windows";
     private static final int NODES = 3;

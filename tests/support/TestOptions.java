@@ -32,6 +32,8 @@ public record TestOptions(
             TestTier.REST,
             "--nightly",
             TestTier.NIGHTLY,
+            "--weekly",
+            TestTier.WEEKLY,
             "--all",
             TestTier.ALL,
             "--soak",
@@ -51,7 +53,7 @@ public record TestOptions(
             if (TIERS.containsKey(arg)) {
                 if (tier != null && tier != TIERS.get(arg)) {
                     throw new IllegalArgumentException(
-                            "Choose only one of --fast, --rest, --nightly, --all and --soak");
+                            "Choose only one of --fast, --rest, --nightly, --weekly, --all and --soak");
                 }
                 tier = TIERS.get(arg);
             } else if (arg.equals("-v") || arg.equals("--verbose")) {

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /**
  * A selection of tests, expressed through JUnit tags. Every test belongs to exactly one of {@link #DEFAULT}, {@link
- * #REST}, {@link #NIGHTLY} and {@link #SOAK}.
+ * #REST}, {@link #NIGHTLY}, {@link #WEEKLY} and {@link #SOAK}.
  */
 public enum TestTier {
     /** The unit tests. They need no cluster, Docker or browser, and are quick. */
@@ -13,9 +13,11 @@ public enum TestTier {
     /** The unit tests and the README's claims. */
     DEFAULT("(" + Tags.UNIT + ") | " + Tags.README),
     /** The tests that CI runs after the default tier. */
-    REST("!(" + Tags.UNIT + ") & " + Tags.noneOf(List.of(Tags.README, Tags.NIGHTLY, Tags.SOAK))),
-    /** The slow platform tests and the variants of long labs, which CI runs only once a day. */
+    REST("!(" + Tags.UNIT + ") & " + Tags.noneOf(List.of(Tags.README, Tags.NIGHTLY, Tags.WEEKLY, Tags.SOAK))),
+    /** The long runs, which CI runs only once a day. */
     NIGHTLY(Tags.NIGHTLY + " & !" + Tags.SOAK),
+    /** The tests on other platforms and with other people's frameworks. */
+    WEEKLY(Tags.WEEKLY + " & !" + Tags.SOAK),
     /** Everything except the soak tests. */
     ALL("!" + Tags.SOAK),
     /** Repetitions and very large inputs. */
@@ -25,6 +27,7 @@ public enum TestTier {
     public static final class Tags {
         public static final String README = "readme";
         public static final String NIGHTLY = "nightly";
+        public static final String WEEKLY = "weekly";
         public static final String SOAK = "soak";
         public static final String DOCKER = "docker";
         public static final String BROWSER = "browser";
@@ -48,7 +51,7 @@ public enum TestTier {
 
         /** Each of these tags keeps a test out of the unit tests. */
         public static final List<String> NOT_UNIT = Stream.concat(
-                        CLUSTER.stream(), Stream.of(DOCKER, BROWSER, SLOW, NIGHTLY, SOAK))
+                        CLUSTER.stream(), Stream.of(DOCKER, BROWSER, SLOW, NIGHTLY, WEEKLY, SOAK))
                 .toList();
 
         static final String NO_CLUSTER = "!" + DOCKER + " & " + noneOf(CLUSTER);

@@ -24,7 +24,7 @@ import support.TestKubernetes;
 /** Checks that {@code tests/kubernetes} leaves the machine as it was. It runs before the shared cluster starts. */
 @Tag("kubernetes")
 @Order(1)
-@Tag("nightly")
+@Tag("weekly")
 class KubernetesCleanupTest {
     /** A kubelet normally changes these settings for the whole machine. */
     private static final List<String> KERNEL_SETTINGS =

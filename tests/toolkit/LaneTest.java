@@ -62,7 +62,7 @@ class LaneTest {
     @Test
     void everyTestBelongsToExactlyOneTier() {
         List<String> inTiers = new ArrayList<>(methods());
-        for (String tier : List.of("--rest", "--nightly", "--soak")) {
+        for (String tier : List.of("--rest", "--nightly", "--weekly", "--soak")) {
             inTiers.addAll(methods(tier));
         }
 
@@ -78,6 +78,7 @@ class LaneTest {
         Set<String> expected = new TreeSet<>(methods());
         expected.addAll(methods("--rest"));
         expected.addAll(methods("--nightly"));
+        expected.addAll(methods("--weekly"));
 
         assertEquals(expected, new TreeSet<>(methods("--all")));
     }

@@ -45,6 +45,8 @@ class LintTest {
                 "actionlint",
                 ".github/workflows/test.yml",
                 ".github/workflows/nightly.yml",
+                ".github/workflows/weekly.yml",
+                ".github/workflows/ci-run.yml",
                 ".github/workflows/release.yml",
                 "examples/spring-boot-service/.github/workflows/verify.yml");
     }

@@ -1,0 +1,19 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: '17 4 * * 0'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  weekly:
+    name: Other platforms and frameworks
+    uses: ./.github/workflows/ci-run.yml
+    # The Kubernetes tests need cgroup v1, which GitHub's own runners lack, so they are left out there.
+    # To include them, set the repository variable WEEKLY_RUNNER to the label of a Debian runner with cgroup v1.
+    with:
+      runner: ${{ vars.WEEKLY_RUNNER || 'ubuntu-latest' }}
+      arguments: --weekly ${{ !vars.WEEKLY_RUNNER && '--without=kubernetes' || '' }}

@@ -73,4 +73,15 @@ record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps) {
         }
         return steps;
     }
+
+    /** Returns a warning if {@link #steps} leaves out any. */
+    Optional<String> describeOmittedSteps(AppTraits app) {
+        int all = allSteps.apply(app).size();
+        int kept = steps(app).size();
+        if (kept == all) {
+            return Optional.empty();
+        }
+        return Optional.of("The input file has enough records for only " + kept + " of the scenario's " + all
+                + " faults. All of them need at least " + InputPacing.recordsFor(all) + " records.");
+    }
 }

@@ -244,6 +244,8 @@ public final class CrashTestRun extends RecordedRun {
     public LabScenario scenario() throws IOException {
         builtIn.ifPresent(name ->
                 scenario = CrashScenario.of(name, name.steps(workload.loop().traits()), words));
+        builtIn.flatMap(name -> name.describeOmittedSteps(workload.loop().traits()))
+                .ifPresent(warning -> history.accept(new Entry.Note(warning)));
         workload.loop().follow(scenario);
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;

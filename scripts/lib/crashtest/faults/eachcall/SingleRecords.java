@@ -138,12 +138,15 @@ final class SingleRecords {
         stage.waits.watchFor(QUIET_TIME);
     }
 
-    /** Does nothing if an input file can't spare the records. */
+    /** Only leaves a note if an input file can't spare the records. */
     void feedEveryPartition() throws Exception {
         if (hasSpare(RECORDS_FOR_NUDGES)) {
             stage.nudge();
             stage.drain();
             awaitCommits();
+        } else {
+            stage.note("The progress of every partition after a rebalance wasn't checked, because that needs "
+                    + RECORDS_FOR_NUDGES + " spare records in the input file.");
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.util.JsonText;
@@ -112,7 +113,8 @@ public record SchemaFile(Path file, Schema schema, List<Integer> message) {
         try (InputStream in = TextFile.open(file.toFile())) {
             String text = new String(in.readNBytes(MAX_CHARACTERS), UTF_8);
             if (text.isBlank() || in.read() >= 0) {
-                throw new Cli.Exit(Cli.USAGE, file + " is " + (text.isBlank() ? "empty." : "too large for a schema."));
+                String tooLarge = "too large for a schema. The limit is " + Quantity.of(MAX_CHARACTERS) + " bytes.";
+                throw new Cli.Exit(Cli.USAGE, file + " is " + (text.isBlank() ? "empty." : tooLarge));
             }
             return TextFile.requireUtf8(file, text).replaceAll("\\r\\n?", "\n");
         } catch (IOException e) {

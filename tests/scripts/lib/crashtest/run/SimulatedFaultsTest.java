@@ -19,6 +19,7 @@ import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.InputThrottle;
+import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
@@ -241,6 +242,10 @@ class SimulatedFaultsTest {
         List<Step> steps = BuiltInScenario.DEFAULT.possibleSteps(design.toPlan());
 
         assertEquals(all - 1, steps.size());
+        String warning = BuiltInScenario.DEFAULT
+                .describeOmittedSteps(AppTraits.possible(design.toPlan()))
+                .orElseThrow();
+        assertTrue(warning.endsWith("at least " + InputPacing.recordsFor(all) + " records."), warning);
         assertTrue(steps.stream().anyMatch(step -> step.actions().contains("crash app while busy")));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Repository;
 
-/** Validates events against the tables in docs/reference/events.md. */
+/**
+ * Validates events against docs/reference/events.md. The page declares a type either in a table row, or in a section
+ * that is named after the type and has a paragraph which starts with "Fields:".
+ */
 public final class EventSchema {
+    static final Path PAGE = Repository.ROOT.resolve("docs/reference/events.md");
+
     /** One documented field. If {@code values} is empty, any value of the right type is allowed. */
     private record Field(String name, List<String> types, boolean optional, List<String> values) {
         Field withPrefix(String prefix) {
@@ -37,6 +43,8 @@ public final class EventSchema {
             Pattern.compile("(?:`(?<prefix>\\w+)` )?(?<group>" + GROUP_NAME + ")(?<optional>\\?)?");
     private static final Pattern EXTENDS_OTHER_TYPE = Pattern.compile("as `([a-z-]+)`, and (.*)");
     private static final Pattern QUOTED_VALUE = Pattern.compile("`([^`]+)`");
+    private static final Pattern TYPE_HEADING = Pattern.compile("### `([a-z-]+)`");
+    private static final String FIELDS_LABEL = "Fields: ";
     private static final String COMMA_OUTSIDE_PARENTHESES = ", (?![^(]*\\))";
     private static final String TIMESTAMP = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z";
 
@@ -48,15 +56,33 @@ public final class EventSchema {
     /** Returns the documented fields of each event type. */
     static synchronized Map<String, List<Field>> types() throws IOException {
         if (fieldsByType == null) {
-            fieldsByType = parseTables(Files.readString(Repository.ROOT.resolve("docs/reference/events.md")));
+            fieldsByType = parsePage(Files.readString(PAGE));
         }
         return fieldsByType;
     }
 
-    private static Map<String, List<Field>> parseTables(String markdown) {
+    private static Map<String, List<Field>> parsePage(String markdown) {
         Map<String, List<Field>> types = new TreeMap<>();
         Map<String, List<Field>> groups = new TreeMap<>();
-        for (String row : markdown.lines().toList()) {
+        String heading = "";
+        for (String paragraph : markdown.strip().split("(\\r?\\n){2,}")) {
+            if (paragraph.startsWith("#")) {
+                heading = paragraph;
+            } else if (paragraph.startsWith(FIELDS_LABEL)) {
+                Matcher type = TYPE_HEADING.matcher(heading);
+                assertTrue(type.matches(), heading + " lists fields, so it must name an event type");
+
+                String declarations = paragraph.substring(FIELDS_LABEL.length()).replaceAll("\\R", " ");
+                types.put(type.group(1), parseFields(heading, declarations, types, groups));
+            } else {
+                parseTable(paragraph, types, groups);
+            }
+        }
+        return types;
+    }
+
+    private static void parseTable(String table, Map<String, List<Field>> types, Map<String, List<Field>> groups) {
+        for (String row : table.lines().toList()) {
             String[] cells = row.split("\\s*\\|\\s*");
             // The rows whose second column is just "string" describe ts, source and type, which problems() checks.
             if (cells.length != CELLS_PER_ROW || cells[2].equals("string")) {
@@ -70,10 +96,9 @@ public final class EventSchema {
                 types.put(name.replace("`", ""), parseFields(name, cells[2], types, groups));
             }
         }
-        return types;
     }
 
-    /** A row may refer only to the types and groups that the page defines above it. */
+    /** A declaration may refer only to the types and groups that the page defines above it. */
     private static List<Field> parseFields(
             String rowName, String declarations, Map<String, List<Field>> types, Map<String, List<Field>> groups) {
         List<Field> fields = new ArrayList<>();

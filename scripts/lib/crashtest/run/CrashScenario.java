@@ -60,7 +60,7 @@ final class CrashScenario {
         scenario.parsed.checkNodes(roles);
         scenario.parsed.checkUnsupported(
                 action -> action.affectsMembers() || action.changesCluster() || LAB_KEYWORDS.contains(action.keyword()),
-                "Only 'lab' supports this step. See docs/reference/crash-test.md for the steps of crash-test.");
+                "Only 'lab' supports this step. See docs/reference/crash-test-faults.md for the steps of crash-test.");
         return scenario;
     }
 

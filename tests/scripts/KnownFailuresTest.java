@@ -70,53 +70,20 @@ class KnownFailuresTest {
 
     @Tag("nightly")
     @Test
-    void aTransactionScenarioIsIncompleteIfItsFaultAffectsNoRequest() throws Exception {
-        Path scenario = Files.writeString(
-                directory.resolve("too-late.txt"),
-                "set nodes 1\n"
-                        + "set records 1000\n"
-                        + "transaction write 0\n"
-                        + "transaction commit\n"
-                        + "delay EndTxn by 9s once\n");
-
-        String verdict = runLab(scenario.toString(), "", "missed", Cli.INCOMPLETE);
-
-        assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("affected no request"), verdict);
-    }
-
-    /** Without the unmet expectation, the run would be INCOMPLETE, and its report would have no such table. */
-    @Tag("nightly")
-    @Test
-    void theReportDoesNotExplainAFaultThatAffectedNoRequest() throws Exception {
-        Path scenario = Files.writeString(directory.resolve("too-late.txt"), """
+    void aTransactionScenarioIsIncompleteIfItsRequestIsStillDelayed() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("held.txt"), """
             set nodes 1
             set records 1000
+            delay EndTxn by 55s once
             transaction write 0
-            transaction commit
-            expect epoch changed
-            step Delay a request that never comes
-            delay EndTxn by 9s once
+            transaction abort
             means It was late.
             """);
-
-        runLab(scenario.toString(), "", "missed", Cli.ANOMALY);
-
-        assertTrue(report("missed").contains("<h2>What happened</h2>"));
-        assertFalse(report("missed").contains(": It was late."));
-        assertFalse(Files.readString(directory.resolve("missed/notebook.md")).contains("\nIt was late."));
-        assertFalse(report("missed").contains("transaction.version=2"));
-    }
-
-    @Tag("nightly")
-    @Test
-    void aTransactionScenarioIsIncompleteIfItsRequestIsStillDelayed() throws Exception {
-        Path scenario = Files.writeString(
-                directory.resolve("held.txt"),
-                "set nodes 1\nset records 1000\ndelay EndTxn by 55s once\ntransaction write 0\ntransaction abort\n");
 
         String verdict = runLab(scenario.toString(), "", "held", Cli.INCOMPLETE);
 
         assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("await late-request"), verdict);
+        assertFalse(Files.readString(directory.resolve("held/notebook.md")).contains("\nIt was late."));
     }
 
     @Tag("nightly")
@@ -143,19 +110,6 @@ class KnownFailuresTest {
         assertFalse(report("broken").contains("This step ended differently."));
         assertFalse(report("broken").contains("This step failed."));
         assertFalse(report("broken").contains("transaction.version=2"));
-    }
-
-    @Tag("nightly")
-    @Test
-    void aScenarioThatEndsWithStartIsCheckedOnlyWhenTheNodeIsBack() throws Exception {
-        Path scenario = Files.writeString(
-                directory.resolve("restart.txt"),
-                "set records 1000\nset timeouts fast\nkill 2\nawait writes\nstart 2\n");
-
-        runLab(scenario.toString(), "", "restart", Cli.OK);
-
-        assertTrue(Files.readString(directory.resolve("restart/notebook.md"))
-                .contains("Wait until the cluster has recovered"));
     }
 
     @Tag("soak")

@@ -2,6 +2,7 @@ package support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -49,5 +50,8 @@ class GoldenTest {
                 + TestCluster.HOME.resolve("power-cut-one-data");
         TestCluster.Run run = TestCluster.run(Lab::run, lab.split(" ")).exits(0);
         Golden.compare("lab-power-cut-one", run.code(), out);
+        assertEquals(
+                "power-cut-one",
+                JSON.std.mapFrom(out.resolve("verdict.json").toFile()).get("scenario"));
     }
 }

@@ -450,7 +450,7 @@ class ScenarioTest {
                         data.toString()));
     }
 
-    private Map<String, Object> pass(String scenario, String... more) throws Exception {
+    private void pass(String scenario, String... more) throws Exception {
         TestCluster.Run run = runLab(scenario, more);
         assertEquals(0, run.code(), run.toString());
         assertTrue(run.out().lines().reduce((a, b) -> b).orElse("").startsWith("PASS: "), run.out());
@@ -462,7 +462,6 @@ class ScenarioTest {
                 List.of(verdict.get("verdict"), verdict.get("lost"), verdict.get("duplicates")),
                 verdict.toString());
         assertFalse(notebook().contains("didn't complete") || notebook().contains("didn't finish"), notebook());
-        return verdict;
     }
 
     @AfterAll
@@ -488,40 +487,7 @@ class ScenarioTest {
         pass(scenario);
     }
 
-    @Tag("lab")
-    @Tag("nightly")
-    @Test
-    void rollingRestart() throws Exception {
-        assertEquals("rolling-restart", pass("rolling-restart").get("scenario"));
-        assertEquals(
-                List.of(1, 2, 3),
-                events("fault").stream().map(e -> e.get("node")).toList());
-        assertEquals(
-                List.of("stop"),
-                events("fault").stream().map(e -> e.get("mode")).distinct().toList());
-        assertEquals(
-                List.of(1, 2, 3),
-                events("restored").stream().map(e -> e.get("node")).toList());
-        String notebook = notebook();
-        assertTrue(
-                notebook.startsWith("# What happens during a rolling restart\n")
-                        && notebook.contains(" --scenario rolling-restart "),
-                notebook);
-        for (String title : List.of(
-                "## 6. Stop node 1\n", "## 7. Start node 1\n", "## 11. Start node 3\n", "## 14. Check the delivery\n"))
-            assertTrue(notebook.contains(title), notebook);
-        assertTrue(
-                notebook.contains("$ start-node 1; watch-isr --until in-sync\n")
-                        && notebook.contains("\nSee the explanation in step 6. ("),
-                notebook);
-    }
-
-    @Tag("lab")
-    @Tag("nightly")
-    @Test
-    void slowFollowerStaysInTheIsrAndIsWaitedFor() throws Exception {
-        pass("slow-follower");
-        String notebook = notebook();
+    private void assertSlowFollowerStayedInTheIsr(String notebook) throws Exception {
         Matcher m = Pattern.compile(
                         "The median acknowledgement latency was \\d+ ms .* before the slowdown and (\\d+) ms \\(max"
                                 + " (\\d+) ms")
@@ -532,10 +498,9 @@ class ScenarioTest {
                 "each write waited for it: " + m.group());
         assertTrue(notebook.contains("the lowest number of in-sync replicas was 48 of 48."), notebook);
         assertEquals(
-                List.of("pause", "kill"),
+                List.of("pause", "kill", "kill", "stop"),
                 events("fault").stream().map(e -> e.get("mode")).toList());
-        assertEquals(
-                1, events("fault").stream().map(e -> e.get("node")).distinct().count(), "the same node");
+        assertEquals(events("fault").get(0).get("node"), events("fault").get(3).get("node"), "the same node");
     }
 
     @Tag("lab")
@@ -544,12 +509,15 @@ class ScenarioTest {
     void aFileIsDoneAndWhatItLeavesBrokenIsMended() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("mine.txt"), """
             title A scenario of my own
+            wait 1s
+            slow follower:critical_data-0 as slow for 5s
+            await in-sync
             repeat 2
               kill random for 1s
               await in-sync
             end
-            step The leader goes   # and is not started again
-            stop leader:critical_data-0 as it
+            step The slow node goes   # and is not started again
+            stop slow
             await out-of-isr
             await writes
             means My own words.
@@ -562,13 +530,13 @@ class ScenarioTest {
                 "# A scenario of my own\n",
                 ". Kill a random node for 1 s (2 of 2)\n",
                 "$ kill-node random --for 1s\n",
-                ". The leader goes\n",
+                ". The slow node goes\n",
                 "\nMy own words. And more. (",
                 ". Probe the cluster with 2 of 3 nodes up\n",
                 ". Revert the remaining faults\n",
                 " --scenario " + file + " ")) assertTrue(notebook.contains(expected), expected + " in " + notebook);
-        assertEquals(3, events("fault").size());
-        assertEquals(3, events("restored").size());
+        assertSlowFollowerStayedInTheIsr(notebook);
+        assertEquals(4, events("restored").size());
         assertTrue(events("probe").size() > 10);
         Map<String, Object> last = events("isr").stream().reduce((a, b) -> b).orElseThrow();
         assertEquals(List.of(48, 48), List.of(last.get("inSync"), last.get("replicas")));

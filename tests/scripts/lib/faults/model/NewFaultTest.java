@@ -72,7 +72,12 @@ class NewFaultTest {
     @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
     void aNodeWhoseProcessANewFaultEndsIsStartedAgain() throws Exception {
         TestCluster.down();
-        Path scenario = Files.writeString(TestCluster.HOME.resolve("vanish.txt"), SCENARIO.replace("hang", "vanish"));
+        Path scenario = Files.writeString(TestCluster.HOME.resolve("vanish.txt"), """
+            vanish follower:critical_data-0 as victim
+            await out-of-isr
+            await writes
+            start victim
+            """);
 
         try (AutoCloseable registration = FaultCatalog.add(new VanishFault())) {
             FinishedLab lab =
@@ -83,6 +88,9 @@ class NewFaultTest {
                     Files.readString(lab.out().resolve("events.jsonl")),
                     "\"mode\":\"vanish\"",
                     "\"type\":\"restored\"");
+
+            // The scenario ends with the start, so the lab itself must wait before it checks the replicas.
+            assertContains(lab.notebook(), "Wait until the cluster has recovered");
         }
     }
 

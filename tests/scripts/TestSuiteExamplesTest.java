@@ -1,12 +1,13 @@
 package scripts;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +59,7 @@ class TestSuiteExamplesTest {
 
         assertTrue(junit.get().contains(" 1 tests successful"), junit.get());
         assertTrue(python.contains("1 passed"), python);
-        assertFalse(TestCluster.isRunning(directory.toString()));
+        assertEquals(List.of(), TestCluster.processesOf(directory.toRealPath()));
     }
 
     @Test
@@ -69,11 +70,12 @@ class TestSuiteExamplesTest {
         Files.writeString(
                 copy,
                 Files.readString(Repository.ROOT.resolve(PYTEST_FILE))
-                        .replace("cluster.restart(leader)", "assert leader < 0"));
+                        .replace("\"up\", ", "\"up\", \"--nodes\", \"1\", ")
+                        .replaceFirst("cluster.run\\(\"create-topic\".*", "assert not cluster.bootstrap()"));
 
         IOException failure = assertThrows(IOException.class, () -> pytest(copy.toString()));
 
         assertTrue(failure.getMessage().contains("1 failed in"), failure.getMessage());
-        assertFalse(TestCluster.isRunning(directory.toString()));
+        assertEquals(List.of(), TestCluster.processesOf(directory.toRealPath()));
     }
 }

@@ -94,6 +94,12 @@ class JupyterTest {
         for (String linkName : List.of("jbang", "jbang-catalog.json", "scripts", "compose")) {
             Files.createSymbolicLink(directory.resolve(linkName), Repository.ROOT.resolve(linkName));
         }
+        // With the shared class archive, the nodes start faster, and the notebook needn't create another archive.
+        for (String home : List.of("runs/notebook/home", "runs/mystery/home")) {
+            Files.createSymbolicLink(
+                    Files.createDirectories(directory.resolve(home)).resolve("cache"),
+                    TestCluster.HOME.resolve("cache").toRealPath());
+        }
         Files.createDirectory(directory.resolve("examples"));
         Path notebook = Files.writeString(directory.resolve(name), text);
 

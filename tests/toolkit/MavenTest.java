@@ -32,6 +32,10 @@ import support.TestCluster;
 class MavenTest {
     private static final int MAX_REQUESTS = 5;
 
+    /** The builds end before the optimizing compiler would pay off. */
+    private static final Map<String, String> QUICK_JVM =
+            Map.of("MAVEN_OPTS", System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1");
+
     private static TestCluster.Run build;
 
     @TempDir
@@ -42,7 +46,8 @@ class MavenTest {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     static void buildTheRelease() throws Exception {
         TestCluster.down();
-        build = MavenBuild.run("--offline", "package", "-Dtest=ChecksumTest").exits(0);
+        build = MavenBuild.runIn(Repository.ROOT, QUICK_JVM, "--offline", "package", "-Dtest=ChecksumTest")
+                .exits(0);
     }
 
     @Test
@@ -65,7 +70,8 @@ class MavenTest {
             runJBang("trust", "add", server.url()).exits(0);
             String catalog = "@" + server.url() + "jbang-catalog.json";
 
-            TestCluster.Run lab = runJBang("lab" + catalog, "--timeouts", "fast", "--records", "1000");
+            TestCluster.Run lab =
+                    runJBang("lab" + catalog, "--scenario", "power-cut-one", "--timeouts", "fast", "--records", "1000");
 
             List<String> lines = lab.exits(Cli.OK).out().lines().toList();
             assertTrue(lines.get(lines.size() - 1).startsWith("PASS: "), lab.toString());
@@ -84,6 +90,7 @@ class MavenTest {
                 FileServer release = new FileServer(MavenBuild.RELEASE)) {
             Map<String, String> variables = new HashMap<>(database.environment());
             variables.put("PGHOST", "127.0.0.1");
+            variables.putAll(QUICK_JVM);
             String[] verify = {
                 "--offline",
                 "verify",
@@ -164,8 +171,9 @@ class MavenTest {
     }
 
     private static TestCluster.Run verify(Path service, String... options) throws Exception {
-        Map<String, String> database = Map.of("PGHOST", "127.0.0.1", "PGPORT", "1", "PGDATABASE", "unused");
-        return MavenBuild.runIn(service, database, TestCluster.with(new String[] {"--offline", "verify"}, options));
+        Map<String, String> variables = new HashMap<>(QUICK_JVM);
+        variables.putAll(Map.of("PGHOST", "127.0.0.1", "PGPORT", "1", "PGDATABASE", "unused"));
+        return MavenBuild.runIn(service, variables, TestCluster.with(new String[] {"--offline", "verify"}, options));
     }
 
     /** With a home of its own, the lab takes the brokers from the JAR instead of reusing an earlier class path. */

@@ -345,6 +345,7 @@ public class ScreenTest {
     @Tag("screen")
     @Tag("nightly")
     @Test
+    @Order(Integer.MAX_VALUE) // A later test would have to restart the shared cluster.
     void theLabShowsWhatGoesOnInRussianAndLeavesItsTextInOrder() throws Exception {
         TestCluster.down();
         Path out = TestCluster.HOME.resolve("r1");

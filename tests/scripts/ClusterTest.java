@@ -102,6 +102,7 @@ class ClusterTest {
         TestCluster.Run up =
                 cluster(TestCluster.DATA, "up", "--timeouts", "fast").exits(0);
         assertTrue(up.out().startsWith("Up in "), up.out());
+        assertTrue(up.err().contains(" has had a 'kill' fault since "), up.err());
         assertEquals(Set.of(1, 2, 3), registered());
         Map<Integer, Object> after = TestCluster.pids();
         assertEquals(List.of(pids.get(1), pids.get(3)), List.of(after.get(1), after.get(3)));
@@ -305,7 +306,7 @@ class ClusterTest {
         Path theirs = Files.createDirectories(data.resolve("archive")).resolve("thesis.txt");
         Files.writeString(theirs, "theirs");
         Files.writeString(data.resolve("lock"), "theirs");
-        atHome(home, data, "up", "");
+        atHome(home, data, "up", "To watch it in a browser");
         assertEquals(List.of(), creators(home), "while the nodes run");
         atHome(home, data, "down", "the next start will be faster");
         assertEquals(1, creators(home).size());
@@ -316,7 +317,7 @@ class ClusterTest {
         }
         atHome(home, data, "down", "");
         assertEquals(1, creators(home).size(), "a second down creates no second one");
-        atHome(home, data, "up", "");
+        atHome(home, data, "up", "To watch it in a browser");
         assertEquals(List.of(), creators(home), "it is abandoned when nodes start");
         TestCluster.await(
                 "nothing to be left of it", () -> cached(home, ".*jsa.*").isEmpty());
@@ -324,7 +325,7 @@ class ClusterTest {
         TestCluster.await("the archive", () -> !cached(home, ".*[.]jsa").isEmpty());
         Path archive = home.resolve("cache").resolve(cached(home, ".*jsa.*").get(0));
         assertTrue(Files.size(archive) > 1 << 20, archive.toString());
-        atHome(home, data, "up", "");
+        atHome(home, data, "up", "To watch it in a browser");
         assertTrue(Files.readString(data.resolve("kafka01/node.json")).contains("-XX:SharedArchiveFile=" + archive));
         atHome(home, data, "down", "");
         assertEquals(List.of(), creators(home), "once");

@@ -30,10 +30,10 @@ class EveryFaultTest {
             "delay produce by 200ms once",
             "drop produce once",
             "drop produce after it is written once",
-            "swallow produce once",
             "refuse produce with NOT_LEADER_OR_FOLLOWER once",
             "silence for 1s");
 
+    /** The producer waits 30 seconds for a swallowed request, so the members get their faults in the meantime. */
     private static final String OTHER_FAULTS = """
         slow 1-2 by 100ms
         cut 2->3
@@ -41,6 +41,7 @@ class EveryFaultTest {
         slow 3 for 2s
         await in-sync
         await writes
+        swallow produce once
         add-member
         await caught-up
         pause-member m-1 for 1s
@@ -50,6 +51,7 @@ class EveryFaultTest {
         await caught-up
         stop-member
         await caught-up
+        await writes
         """;
 
     private static List<Map<String, Object>> events;

@@ -1,6 +1,5 @@
 package scripts;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,7 +33,6 @@ import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Endpoint;
-import scripts.lib.faults.node.LinkFaultInjector;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -194,12 +192,22 @@ class LinksTest {
         TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
 
+    /** The only connection of watch-isr goes to the isolated node, which keeps serving stale metadata. */
     @Test
-    void clientsStillReachAnIsolatedNode() throws Exception {
+    void clientsStillReachAnIsolatedNodeAndWatchIsrSeesItLeaveTheIsr() throws Exception {
         String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
+        TestCluster.awaitSnapshot(
+                "localhost:29292", Set.of(TOPIC), state -> state.total().inSync() == 3);
 
-        TestCluster.Run fault = TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "isolate"));
-        assertEquals("kafka02 isolated\n", fault.out(), fault.err());
+        AtomicBoolean isIsolated = new AtomicBoolean();
+        TestCluster.awaitSnapshot("localhost:29292", Set.of(TOPIC), state -> {
+            if (!isIsolated.getAndSet(true)) {
+                TestCluster.Run fault = TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "isolate"));
+                assertEquals("kafka02 isolated\n", fault.out(), fault.err());
+            }
+            return state.total().inSync() == 2;
+        });
+
         TestCluster.await("the ISR to shrink", () -> isr().size() == 2);
         assertTrue(Endpoint.answers("localhost", 29292, 5000), "clients should still reach the node");
         TestCluster.Run status = cluster(dataDir, "status");
@@ -240,32 +248,6 @@ class LinksTest {
                     .exits(Cli.OK);
         }
         TestCluster.await("a full ISR", () -> isr().size() == 3);
-    }
-
-    /** The only connection of watch-isr goes to the isolated node, which keeps serving stale metadata. */
-    @Test
-    void watchIsrSeesTheIsrShrinkWhenItsBootstrapNodeIsIsolated() throws Exception {
-        Cli.Common common = Connection.of("cluster", TestCluster.quiet(), event -> {}, List.of());
-        ClusterLinks links = new ClusterLinks(dataDir);
-
-        try {
-            TestCluster.awaitSnapshot(
-                    "localhost:29292", Set.of(TOPIC), state -> state.total().inSync() == 3);
-            AtomicBoolean isIsolated = new AtomicBoolean();
-            TestCluster.awaitSnapshot("localhost:29292", Set.of(TOPIC), state -> {
-                if (!isIsolated.getAndSet(true)) {
-                    assertDoesNotThrow(() -> isolateNode2(links, common));
-                }
-                return state.total().inSync() == 2;
-            });
-        } finally {
-            links.change(rules -> rules.heal(rules.faultedLinks()), common);
-        }
-        TestCluster.await("a full ISR", () -> isr().size() == 3);
-    }
-
-    private static void isolateNode2(ClusterLinks links, Cli.Common common) throws Exception {
-        links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
     }
 
     @Tag("nightly")

@@ -110,7 +110,7 @@ class SecurityTest {
         assertRefused(TestCluster.run(attempt.script, as("wrong", attempt.args)), "invalid credentials");
     }
 
-    private static void assertRefused(TestCluster.Run run, String reason) {
+    static void assertRefused(TestCluster.Run run, String reason) {
         assertEquals(List.of(10, ""), List.of(run.code(), run.out()), run.toString());
         assertTrue(
                 run.err()
@@ -199,18 +199,5 @@ class SecurityTest {
     private static boolean contains(Path file, List<String> values) throws Exception {
         String text = Files.readString(file);
         return values.stream().anyMatch(text::contains);
-    }
-
-    /** The last one, since it replaces the cluster. */
-    @Order(Integer.MAX_VALUE)
-    @Tag("nightly")
-    @Test
-    void anExpiredCertificateIsNamed() {
-        assertEquals(0, cluster(data, "down").code());
-        cluster(data, "up", "--fresh", "--timeouts", "fast", "--nodes", "1", "--security", "tls", "--expired")
-                .exits(0);
-        for (Attempt attempt : attempts().toList()) {
-            assertRefused(TestCluster.run(attempt.script, as("client", attempt.args)), "certificate expired");
-        }
     }
 }

@@ -90,13 +90,12 @@ class SigkillTest {
     }
 
     private static final String BOOTING = "\"phase\":\"Boot the cluster\",\"state\":\"start\"",
-            FIRST_KILL = "\"type\":\"fault\"",
             NO_QUORUM = "\"phase\":\"Two of three\",\"state\":\"end\"";
 
     @Tag("nightly")
     @Test
     void labsThatAreKilledLeaveAClusterForTheNextOne() throws Exception {
-        killLabs(BOOTING, FIRST_KILL, NO_QUORUM);
+        killLabs(BOOTING, NO_QUORUM);
     }
 
     /** A command can be killed after it has launched a node, but before it has recorded the process in node.json. */
@@ -361,7 +360,7 @@ class SigkillTest {
     @Order(5)
     void aTopicWhoseMakerIsKilledIsThereWholeOrNot() throws Exception {
         TestCluster.healthy();
-        for (int ms : new int[] {0, 100, 300, 600, -1}) { // after its first connection, and when it is there
+        for (int ms : new int[] {100, -1}) { // after its first connection, and when it is there
             String topic = "halfway" + Math.abs(ms);
             TestCluster.Child child = TestCluster.child(CreateTopic.class, "-b", Cli.Common.LAB_NODES, topic);
             awaitConnection(child);

@@ -151,16 +151,11 @@ public class FailoverMatrix implements Callable<Integer> {
         }
 
         folder = readFolder();
-        Terminal screen = begin();
-        MatrixRounds rounds = new MatrixRounds(cluster, folder, screen);
-        Exception ended = attempt(
-                () -> {
-                    try (rounds) {
-                        runMissing(rounds, screen);
-                    }
-                },
-                screen);
-        return show(folder, ended);
+        return runAndShow(folder, screen -> {
+            try (MatrixRounds rounds = new MatrixRounds(cluster, folder, screen)) {
+                runMissing(rounds, screen);
+            }
+        });
     }
 
     /** Has the programs of a list meet the same faults, on clusters of their own. */
@@ -174,48 +169,48 @@ public class FailoverMatrix implements Callable<Integer> {
             matrix.listCombinations().forEach(common.out::println);
             return Cli.OK;
         }
-        if (out == null) out = MatrixFolder.create();
-        MatrixResults results = matrix.openDirectory(out);
-        Terminal screen = begin();
         Timeouts given = givenTimeouts().iterator().next();
-        return show(results, attempt(() -> matrix.run(cluster, given), screen));
+        return runAndShow(matrix.openDirectory(directory(), common), screen -> matrix.run(cluster, given));
     }
 
-    private Terminal begin() {
-        Terminal screen = Terminal.on(common.err);
-        common.err = screen.above(common.err);
-        cluster = new MatrixCluster(common, accessOptions.access(), out);
-        cluster.testOwn(choice.program(), choice.word());
-        return screen;
+    private Path directory() {
+        if (out == null) {
+            out = MatrixResults.create();
+        }
+        return out;
     }
 
     /** What is done to a cluster. */
     private interface Runs {
-        void run() throws Exception;
+        void run(Terminal screen) throws Exception;
     }
 
-    /** Does runs, and ends what they needed. Returns what ended them before they were done; null: nothing. */
-    private Exception attempt(Runs runs, Terminal screen) throws Exception {
+    private int runAndShow(MatrixResults<?> results, Runs runs) throws Exception {
+        Terminal screen = Terminal.on(common.err);
+        common.err = screen.above(common.err);
+        cluster = new MatrixCluster(common, accessOptions.access(), out, choice);
+
+        Exception ended = null;
         try {
-            runs.run();
-            return null;
+            runs.run(screen);
         } catch (Exception e) {
-            return e; // the finished runs are shown first
+            ended = e;
         } finally {
             screen.close();
             cluster.end();
             cluster.release();
         }
+        return show(results, ended);
     }
 
     /** Shows the finished runs, also when a failure ended the matrix. Returns the exit code. */
-    private int show(MatrixResults results, Exception ended) throws Exception {
+    private int show(MatrixResults<?> results, Exception ended) throws Exception {
         boolean isInterrupted = ended instanceof InterruptedException || ended instanceof InterruptException;
         boolean isFailed = ended != null && !isInterrupted;
         String table = results.writeTable(TerminalWidth.of(common.out));
         if (!common.json && !(results.runs().isEmpty() && isFailed)) common.out.print(table);
         if (isFailed) throw ended;
-        int unfinished = results.unfinished();
+        long unfinished = results.unfinished();
         if (unfinished > 0) {
             common.say(
                     unfinished == 1
@@ -249,15 +244,8 @@ public class FailoverMatrix implements Callable<Integer> {
     }
 
     public MatrixFolder readFolder() throws IOException {
-        if (out == null) out = MatrixFolder.create();
-        MatrixFolder read = new MatrixFolder(out, choice.kind());
-        read.claim();
-        int damaged = read.readRuns();
-        if (damaged > 0) {
-            common.say("Skipped %d damaged %s in %s.", damaged, damaged == 1 ? "line" : "lines", read.lines);
-        }
-        read.requireConditions(choice.rateOfRuns(), choice.holdMs());
-        read.requireProgram(choice.program());
+        MatrixFolder read = new MatrixFolder(directory(), choice.kind());
+        read.open(choice, common);
         return read;
     }
 

@@ -115,7 +115,7 @@ public record MatrixCell(Map<Setting, Object> values) {
         };
     }
 
-    private static String constant(Object text) {
+    static String constant(Object text) {
         return text.toString().toUpperCase(Locale.ROOT).replace('-', '_');
     }
 

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -178,11 +177,6 @@ public final class MatrixChoice {
     /** Returns the command of the user's own program; nothing where all clients are the lab's. */
     public Optional<ProgramCommand> program() {
         return own.command();
-    }
-
-    /** Returns how the user's own producer says that a record is stored. */
-    public StoredOptions word() {
-        return own.storedOptions;
     }
 
     public MatrixKind kind() {

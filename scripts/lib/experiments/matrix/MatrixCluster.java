@@ -53,10 +53,10 @@ public final class MatrixCluster {
     private RunLock lock;
 
     /** The user's own producer, if it takes the place of the lab's. */
-    Optional<ProgramCommand> program = Optional.empty();
+    final Optional<ProgramCommand> program;
 
     /** How it says that a record is stored, if that is asked for. */
-    StoredOptions word = new StoredOptions();
+    final StoredOptions word;
 
     /** Whether the nodes of a cluster of its own are started with links that can be cut. */
     public boolean hasLinks;
@@ -65,17 +65,13 @@ public final class MatrixCluster {
     Faults faults;
 
     /** @param run the folder of the matrix */
-    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run) {
+    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run, MatrixChoice options) {
         this.common = common;
         this.access = access;
+        program = options.program();
+        word = options.own.storedOptions;
         this.run = run.toAbsolutePath().normalize();
         common.patience = KillNode.undoPatience(common.options.timeout);
-    }
-
-    /** @param said how the program says that a record is stored */
-    public void testOwn(Optional<ProgramCommand> command, StoredOptions said) {
-        program = command;
-        word = said;
     }
 
     Admin admin() throws Exception {

@@ -13,7 +13,8 @@ import scripts.lib.experiments.workload.ProgramReport;
  *
  * @param program what is known of a producer of the user's own; null: it was the lab's
  */
-public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, ProgramReport program) {
+public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, ProgramReport program)
+        implements MatrixResults.Run {
     /** A run with the lab's own clients. */
     MatrixRun(Plan plan, Map<Measure, Long> measures, Result result) {
         this(plan, measures, result, null);
@@ -21,8 +22,8 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
 
     /** A run that is to be done, and under which conditions. */
     public record Plan(MatrixCell cell, int number, double rate, long holdMs) {
-        boolean isSameRun(Plan other) {
-            return cell.equals(other.cell) && number == other.number;
+        Object key() {
+            return List.of(cell, number);
         }
 
         /** Returns whether processes need links between them that can be cut. */
@@ -41,6 +42,17 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
         none.keySet().removeAll(TIMES);
         none.remove(SAID_LOST); // nobody was asked
         return new MatrixRun(plan, none, new Result("incomplete", tookMs, List.of("the run was aborted: " + why)));
+    }
+
+    @Override
+    public Object key() {
+        return plan.key();
+    }
+
+    /** A run that was checked to the end is finished even if it is inconclusive. */
+    @Override
+    public boolean isFinished() {
+        return proof() != Proof.UNFINISHED;
     }
 
     MatrixCell cell() {
@@ -129,8 +141,8 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
         return ms == null ? "-" : String.format(Locale.ROOT, "%.2f s", ms / 1e3);
     }
 
-    /** Returns the fields of its event, which are also its line. */
-    EventFields fields() {
+    @Override
+    public EventFields fields() {
         MatrixKind kind = cell().kind();
         EventFields fields = new EventFields();
         kind.settings.forEach(setting -> fields.with(setting.field, cell().json(setting)));

@@ -7,13 +7,10 @@ import java.util.*;
 import java.util.function.Function;
 import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Markdown;
-import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.core.cli.TextTable;
 import scripts.lib.experiments.workload.ProgramReport;
 
 /** What the runs come to: a row for each combination, with the spread over its runs, and the sentences under it. */
-final class MatrixTable {
+final class MatrixTable implements ResultTable {
     private static final int MOST_REASONS = 3;
 
     private final MatrixKind kind;
@@ -24,30 +21,13 @@ final class MatrixTable {
         cells = MatrixRuns.byCell(runs);
     }
 
-    /** Returns lines of at most so many columns of a terminal. */
-    String text(int width) {
-        List<List<String>> table = table(width == TerminalWidth.NO_LIMIT ? Measure::stableColumn : Measure::column);
-        return TextTable.of(table, table.get(0).size(), width) + "\n"
-                + sentences()
-                        .map(line -> TerminalWidth.wrap(line, width) + "\n")
-                        .collect(Collectors.joining());
-    }
-
-    String markdown() {
-        List<List<String>> lowerCase = table(Measure::column).stream()
-                .map(row ->
-                        row.stream().map(cell -> cell.toLowerCase(Locale.ROOT)).toList())
-                .toList();
-        return Markdown.table(lowerCase, lowerCase.get(0).size()) + "\n"
-                + sentences().map(line -> "- " + Markdown.sentence(line) + "\n").collect(Collectors.joining());
-    }
-
-    private List<List<String>> table(Function<Measure, String> heading) {
-        return Stream.concat(Stream.of(columns(heading)), rows().stream()).toList();
-    }
-
-    private Stream<String> sentences() {
-        return Stream.of(advice(), notes(), programs()).flatMap(List::stream);
+    @Override
+    public Stream<Section> sections() {
+        List<String> readable = columns(Measure::column);
+        Headings headings = new Headings(readable, columns(Measure::stableColumn), readable.size());
+        List<String> sentences =
+                Stream.of(advice(), notes(), programs()).flatMap(List::stream).toList();
+        return Stream.of(new Section("", headings, rows(), sentences));
     }
 
     /** Returns what follows from the runs. */

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Cli;
 
 /**
  * Runs each program from {@code --programs} under each fault. It skips runs that already have a complete result in the
@@ -46,9 +46,9 @@ public final class ProgramMatrix {
     }
 
     /** Opens the output directory and loads its earlier results. Call this before {@link #run}. */
-    public MatrixResults openDirectory(Path path) throws Exception {
+    public MatrixResults<?> openDirectory(Path path, Cli.Common common) throws Exception {
         directory = new ProgramDirectory(path, programs);
-        directory.requireSameDuration(Set.copyOf(options.faultsForPrograms()), options.holdMs());
+        directory.open(options, common);
         return directory;
     }
 
@@ -67,7 +67,7 @@ public final class ProgramMatrix {
                     options.repeat);
 
             List<ProgramResult> results = new ProgramTrial(cluster, directory, plans).run(timeouts);
-            directory.add(results);
+            results.forEach(directory::add);
             results.forEach(cluster::emit);
         }
     }
@@ -105,6 +105,6 @@ public final class ProgramMatrix {
     private boolean isPending(ProgramResult.Plan plan) {
         boolean isRerunRequested =
                 options.own.namesToRerun.stream().anyMatch(plan.program().name()::contains);
-        return isRerunRequested || !directory.hasCompleteResult(plan);
+        return isRerunRequested || !directory.hasFinished(plan.key());
     }
 }

@@ -2,11 +2,9 @@ package scripts.lib.experiments.matrix;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import scripts.lib.checks.reported.ReportedAnomaly;
-import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
@@ -23,19 +21,25 @@ record ProgramResult(
         ProgramHistory.Result history,
         String verdict,
         List<String> notes,
-        Evidence evidence) {
+        Evidence evidence)
+        implements MatrixResults.Run {
     static final String REPORTED_BEFORE_FAULT = "saidBefore";
     static final String REPORTED = "said";
     static final String LOST = ReportedAnomaly.NOT_STORED.field();
     static final String DUPLICATED = ReportedAnomaly.MORE_OFTEN.field();
 
     /** This counter exists only for the {@code lose-answers} fault. */
-    private static final String DROPPED_RESPONSES = "lostAnswers";
+    static final String DROPPED_RESPONSES = "lostAnswers";
 
     private static final List<String> REQUIRED_COUNTS = List.of(REPORTED_BEFORE_FAULT, REPORTED, LOST, DUPLICATED);
 
     /** The parameters of a run. Run numbers start at 1 and count the repetitions. */
-    record Plan(ListedProgram program, Fault fault, int runNumber, long faultDurationMs) {}
+    record Plan(ListedProgram program, Fault fault, int runNumber, long faultDurationMs) {
+        /** The key includes the command, so a program runs again if its command changes. */
+        Object key() {
+            return List.of(program, fault, runNumber);
+        }
+    }
 
     /**
      * Details that help the user investigate a result.
@@ -45,39 +49,22 @@ record ProgramResult(
      */
     record Evidence(List<?> examples, String logFileName) {}
 
-    static ProgramResult of(
-            Plan plan,
-            long reportedBeforeFault,
-            ReportedVerdict verdict,
-            ProgramHistory.Result history,
-            List<String> notes,
-            String logFileName) {
-        Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(REPORTED_BEFORE_FAULT, reportedBeforeFault);
-        counts.put(REPORTED, verdict.reportedCount());
-        counts.put(LOST, verdict.count(ReportedAnomaly.NOT_STORED));
-        counts.put(DUPLICATED, verdict.count(ReportedAnomaly.MORE_OFTEN));
-
-        Evidence evidence = new Evidence(verdict.outcome().findings().examples(), logFileName);
-        return new ProgramResult(plan, counts, history, verdict.verdict(), notes, evidence);
-    }
-
-    ProgramResult withDroppedResponses(long droppedResponses) {
-        Map<String, Long> newCounts = new LinkedHashMap<>(counts);
-        newCounts.put(DROPPED_RESPONSES, droppedResponses);
-        return new ProgramResult(plan, newCounts, history, verdict, notes, evidence);
-    }
-
     long count(String field) {
         return counts.get(field);
     }
 
-    boolean isComplete() {
+    @Override
+    public Object key() {
+        return plan.key();
+    }
+
+    @Override
+    public boolean isFinished() {
         return !verdict.equals("incomplete");
     }
 
-    /** Returns the fields for both the {@code program-run} event and the line in {@code programs.jsonl}. */
-    EventFields fields() {
+    @Override
+    public EventFields fields() {
         EventFields fields = new EventFields()
                 .with("name", plan.program.name())
                 .with("command", Secrets.mask(plan.program.command()))
@@ -97,8 +84,7 @@ record ProgramResult(
     /** Parses a line of {@code programs.jsonl}. Throws a runtime exception if a field is missing or invalid. */
     static ProgramResult parse(Map<String, Object> json) {
         ListedProgram program = new ListedProgram(getString(json, "name"), getString(json, "command"));
-        Fault fault =
-                Fault.valueOf(getString(json, "fault").toUpperCase(Locale.ROOT).replace('-', '_'));
+        Fault fault = Fault.valueOf(MatrixCell.constant(json.get("fault")));
         Plan plan = new Plan(program, fault, (int) getLong(json, "run"), getLong(json, "holdMs"));
 
         Map<String, Long> counts = new LinkedHashMap<>();

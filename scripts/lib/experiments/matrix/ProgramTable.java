@@ -9,17 +9,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import scripts.lib.core.cli.Markdown;
-import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.core.cli.TextTable;
+import java.util.stream.Stream;
 import scripts.lib.core.util.Spread;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 
 /**
  * Formats the results of {@code --programs} as one table per fault. Each row shows the range of values across the
- * complete runs of one program.
+ * complete runs of one program. The programs appear in the same order as in {@code results}.
  */
-final class ProgramTable {
+record ProgramTable(List<ProgramResult> results) implements ResultTable {
     /** Piped tables keep these headings, because programs may read them. */
     private static final List<String> STABLE_COLUMNS = List.of(
             "PROGRAM", "RUNS", "SAID STORED", "LOST", "TWICE", "OUT OF ORDER", "LONGEST SILENCE, S", "BACK BY ITSELF");
@@ -34,80 +32,37 @@ final class ProgramTable {
             "LONGEST WRITE STALL, S",
             "RESUMED WRITING");
 
-    private static final int LEFT_ALIGNED_COLUMNS = 1;
+    private static final Headings HEADINGS = new Headings(COLUMNS, STABLE_COLUMNS, 1);
 
     /** If the stalls of all runs differ by less than this, the table shows their median instead of a range. */
     private static final double MIN_STALL_RANGE_SECONDS = 0.1;
 
-    private final Map<Fault, Map<ListedProgram, List<ProgramResult>>> resultsByFault;
-
-    /** The programs appear in the same order as in {@code results}. */
-    ProgramTable(List<ProgramResult> results) {
-        resultsByFault = results.stream()
-                .collect(Collectors.groupingBy(
-                        run -> run.plan().fault(),
-                        TreeMap::new,
-                        Collectors.groupingBy(run -> run.plan().program(), LinkedHashMap::new, Collectors.toList())));
+    @Override
+    public Stream<Section> sections() {
+        Map<Fault, List<ProgramResult>> byFault = results.stream()
+                .collect(Collectors.groupingBy(run -> run.plan().fault(), TreeMap::new, Collectors.toList()));
+        return byFault.values().stream().map(ProgramTable::section);
     }
 
-    /** Formats the tables for a terminal that is {@code width} columns wide. */
-    String text(int width) {
-        List<String> header = width == TerminalWidth.NO_LIMIT ? STABLE_COLUMNS : COLUMNS;
+    private static Section section(List<ProgramResult> runs) {
+        List<List<String>> rows = new ArrayList<>();
+        runs.stream()
+                .collect(Collectors.groupingBy(run -> run.plan().program(), LinkedHashMap::new, Collectors.toList()))
+                .forEach((program, own) -> rows.add(row(program.name(), own)));
 
-        List<String> sections = new ArrayList<>();
-        for (Fault fault : resultsByFault.keySet()) {
-            String table = TextTable.of(rows(header, fault), LEFT_ALIGNED_COLUMNS, width);
-            String notes = notes(fault).stream()
-                    .map(note -> TerminalWidth.wrap(note, width) + "\n")
-                    .collect(Collectors.joining());
-            sections.add(title(fault) + "\n\n" + table + "\n" + notes);
-        }
-        return String.join("\n", sections);
-    }
-
-    String markdown() {
-        List<String> header =
-                COLUMNS.stream().map(column -> column.toLowerCase(Locale.ROOT)).toList();
-
-        List<String> sections = new ArrayList<>();
-        for (Fault fault : resultsByFault.keySet()) {
-            String table = Markdown.table(rows(header, fault), LEFT_ALIGNED_COLUMNS);
-            String notes = notes(fault).stream()
-                    .map(note -> "- " + Markdown.sentence(note) + "\n")
-                    .collect(Collectors.joining());
-            sections.add("## " + title(fault) + "\n\n" + table + (notes.isEmpty() ? "" : "\n" + notes));
-        }
-        return String.join("\n", sections);
-    }
-
-    private String title(Fault fault) {
-        long seconds = allRuns(fault).get(0).plan().faultDurationMs() / 1000;
-        return fault + ", for " + seconds + " s";
-    }
-
-    private List<String> notes(Fault fault) {
         List<String> notes = new ArrayList<>();
-        for (ProgramResult run : allRuns(fault)) {
+        for (ProgramResult run : runs) {
             String prefix = run.plan().program().name() + ", run " + run.plan().runNumber() + ": ";
             run.notes().forEach(note -> notes.add(prefix + note + "."));
         }
-        return notes;
-    }
 
-    private List<ProgramResult> allRuns(Fault fault) {
-        return resultsByFault.get(fault).values().stream().flatMap(List::stream).toList();
-    }
-
-    private List<List<String>> rows(List<String> header, Fault fault) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(header);
-        resultsByFault.get(fault).forEach((program, runs) -> rows.add(row(program.name(), runs)));
-        return rows;
+        ProgramResult.Plan plan = runs.get(0).plan();
+        return new Section(plan.fault() + ", for " + plan.faultDurationMs() / 1000 + " s", HEADINGS, rows, notes);
     }
 
     private static List<String> row(String programName, List<ProgramResult> runs) {
         List<ProgramResult> complete =
-                runs.stream().filter(ProgramResult::isComplete).toList();
+                runs.stream().filter(ProgramResult::isFinished).toList();
         if (complete.isEmpty()) {
             return List.of(programName, "0", "-", "-", "-", "-", "-", "-");
         }

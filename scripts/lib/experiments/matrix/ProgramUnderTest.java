@@ -3,10 +3,12 @@ package scripts.lib.experiments.matrix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import scripts.lib.checks.reported.OutputFollower;
+import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
@@ -106,13 +108,17 @@ final class ProgramUnderTest {
                 ReportedStoredCheck.run(common, reported, cluster.word.recordId(), topic, history::addRecord);
         verdict.requireNotInterrupted();
 
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put(ProgramResult.REPORTED_BEFORE_FAULT, reportedBeforeFault);
+        counts.put(ProgramResult.REPORTED, verdict.reportedCount());
+        counts.put(ProgramResult.LOST, verdict.count(ReportedAnomaly.NOT_STORED));
+        counts.put(ProgramResult.DUPLICATED, verdict.count(ReportedAnomaly.MORE_OFTEN));
+        responseDropper.ifPresent(dropper -> counts.put(ProgramResult.DROPPED_RESPONSES, dropper.droppedCount()));
+
         ProgramHistory.Result measured = history.result(reported.firstReportTimesMs(), timeline);
-        String logFileName = log.getFileName().toString();
-        ProgramResult result =
-                ProgramResult.of(plan, reportedBeforeFault, verdict, measured, notes(verdict), logFileName);
-        return responseDropper
-                .map(dropper -> result.withDroppedResponses(dropper.droppedCount()))
-                .orElse(result);
+        var evidence = new ProgramResult.Evidence(
+                verdict.outcome().findings().examples(), log.getFileName().toString());
+        return new ProgramResult(plan, counts, measured, verdict.verdict(), notes(verdict), evidence);
     }
 
     private List<String> notes(ReportedVerdict verdict) {

@@ -135,46 +135,54 @@ class ProgramTableTest {
         return problems.isEmpty() ? "ok" : String.join(", ", problems);
     }
 
+    private ProgramDirectory open(List<ListedProgram> programs) throws Exception {
+        ProgramDirectory opened = new ProgramDirectory(directory.resolve("m"), programs);
+        opened.claim();
+        opened.readRuns();
+        return opened;
+    }
+
     @Test
     void keepsTheNumberOfDroppedResponsesAfterReloading() throws Exception {
-        ProgramResult result = RUNS.get(0).withDroppedResponses(20);
+        ProgramResult result = result(LOSSY, 1, 245, RUNS.get(0).history());
+        result.counts().put(ProgramResult.DROPPED_RESPONSES, 20L);
         List<ListedProgram> programs = List.of(SAFE, LOSSY);
-        new ProgramDirectory(directory.resolve("m"), programs).add(List.of(result));
+        open(programs).add(result);
 
-        assertEquals(List.of(result), new ProgramDirectory(directory.resolve("m"), programs).runs());
+        assertEquals(List.of(result), open(programs).runs());
     }
 
     @Test
     void keepsTheFirstResultAfterAByteOrderMark() throws Exception {
         List<ListedProgram> programs = List.of(SAFE, LOSSY);
-        new ProgramDirectory(directory.resolve("m"), programs).add(RUNS.subList(0, 1));
+        RUNS.subList(0, 1).forEach(open(programs)::add);
         Path file = directory.resolve("m/programs.jsonl");
         Files.writeString(file, "\ufeff" + Files.readString(file));
 
-        assertEquals(RUNS.subList(0, 1), new ProgramDirectory(directory.resolve("m"), programs).runs());
+        assertEquals(RUNS.subList(0, 1), open(programs).runs());
     }
 
     @Test
     void reloadsResultsAndDetectsMissingRuns() throws Exception {
         List<ListedProgram> programs = List.of(SAFE, LOSSY);
-        new ProgramDirectory(directory.resolve("m"), programs).add(RUNS);
+        RUNS.forEach(open(programs)::add);
         Path resultFile = directory.resolve("m/programs.jsonl");
         // A killed process can leave a partial line.
         Files.writeString(resultFile, "{\"name\":\"saf", StandardOpenOption.APPEND);
 
-        ProgramDirectory reloaded = new ProgramDirectory(directory.resolve("m"), programs);
+        ProgramDirectory reloaded = open(programs);
 
         assertEquals(
                 List.of(RUNS.get(1), RUNS.get(0), RUNS.get(2)),
                 reloaded.runs(),
                 "results must follow the order of the program list");
-        assertTrue(reloaded.hasCompleteResult(RUNS.get(0).plan()));
-        assertFalse(reloaded.hasCompleteResult(new ProgramResult.Plan(SAFE, Fault.ISOLATE_LEADER, 2, 60_000)));
-        assertFalse(reloaded.hasCompleteResult(new ProgramResult.Plan(SAFE, Fault.KILL_LEADER, 1, 60_000)));
+        assertTrue(reloaded.hasFinished(RUNS.get(0).plan().key()));
+        assertFalse(reloaded.hasFinished(new ProgramResult.Plan(SAFE, Fault.ISOLATE_LEADER, 2, 60_000).key()));
+        assertFalse(reloaded.hasFinished(new ProgramResult.Plan(SAFE, Fault.KILL_LEADER, 1, 60_000).key()));
 
         ListedProgram changed = new ListedProgram("safe", "cat {topic} -2");
         assertFalse(
-                reloaded.hasCompleteResult(new ProgramResult.Plan(changed, Fault.ISOLATE_LEADER, 1, 60_000)),
+                reloaded.hasFinished(new ProgramResult.Plan(changed, Fault.ISOLATE_LEADER, 1, 60_000).key()),
                 "a changed command needs a new run");
     }
 }

@@ -1,9 +1,9 @@
 package scripts.lib.experiments.matrix;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,12 +58,11 @@ record ListedProgram(String name, String command) {
     }
 
     private static List<String> readLines(File file) {
-        try (BufferedReader reader = TextFile.newReader(file)) {
-            return reader.lines().toList();
+        try (InputStream in = TextFile.open(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         } catch (IOException e) {
-            throw unreadable(file, e);
-        } catch (UncheckedIOException e) {
-            throw unreadable(file, e.getCause());
+            throw new Cli.Exit(
+                    Cli.USAGE, "Cannot read " + Cli.printable(file) + ": " + TextFile.describeError(e) + ".");
         }
     }
 
@@ -83,11 +82,6 @@ record ListedProgram(String name, String command) {
         new ProgramCommand(location, command).requireProgram();
 
         return new ListedProgram(line.substring(0, nameEnd).strip(), command);
-    }
-
-    private static Cli.Exit unreadable(File file, IOException cause) {
-        return new Cli.Exit(
-                Cli.USAGE, "Cannot read " + Cli.printable(file) + ": " + TextFile.describeError(cause) + ".");
     }
 
     private static Cli.Exit invalidLine(String location, String problem) {

@@ -208,9 +208,13 @@ public final class MatrixChoice {
         for (String chosen : Objects.requireNonNullElse(acks, List.<String>of())) {
             require(List.of("0", "1", "all").contains(chosen), "--acks must be 0, 1 or all, not '" + chosen + "'.");
         }
-        return PRODUCER.withEach(ACKS, acks)
+        return combine(PRODUCER.withEach(ACKS, acks), faults);
+    }
+
+    private Stream<MatrixCell> combine(Stream<MatrixCell> producers, List<Fault> chosen) {
+        return producers
                 .flatMap(cell -> cell.withEach(MIN_ISR, minIsrs))
-                .flatMap(cell -> cell.withEach(FAULT, faults))
+                .flatMap(cell -> cell.withEach(FAULT, chosen))
                 .peek(MatrixChoice::requirePossible)
                 .flatMap(cell -> cell.withEach(IDEMPOTENT, cell.acksAll() ? idempotence : List.of(false)))
                 .flatMap(cell -> cell.withEach(FLUSHED, flushes))
@@ -223,13 +227,8 @@ public final class MatrixChoice {
                 acks == null && idempotence == null,
                 "--acks and --idempotence apply only to the built-in producer. Remove them, or remove"
                         + " --producer-command.");
-        MatrixCell any = PRODUCER.with(ACKS, MatrixCell.OWN).with(IDEMPOTENT, false);
         List<Fault> chosen = faults == null ? List.of(KILL_LEADER, STOP_LEADER, PAUSE_LEADER, TWO_OF_THREE) : faults;
-        return any.withEach(MIN_ISR, minIsrs)
-                .flatMap(cell -> cell.withEach(FAULT, chosen))
-                .flatMap(cell -> cell.withEach(FLUSHED, flushes))
-                .flatMap(cell -> cell.withEach(ELR, elrs))
-                .peek(MatrixChoice::requirePossible);
+        return combine(Stream.of(PRODUCER.with(ACKS, MatrixCell.OWN)), chosen);
     }
 
     private boolean areSettingsChosen() {

@@ -15,8 +15,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import scripts.CreateTopic;
 import scripts.KillNode;
-import scripts.lib.checks.processing.ProcessingChecker;
-import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -253,11 +251,6 @@ public final class MatrixCluster {
         var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new CreateTopic.Settings(List.of(topic), layout, false, ExperimentCluster.PATIENCE);
         new CreateTopic.Creator(admin, cluster.common.protocol(), settings, ready -> {}).create();
-    }
-
-    /** Compares a group's ledger with the topic and the group's offsets. */
-    ProcessingVerdict checkProcessing(Path ledger) throws Exception {
-        return ProcessingChecker.check(connection("check-processing", event -> {}), List.of(ledger.toFile()));
     }
 
     /** Returns what a check needs. @param listener gets its findings */

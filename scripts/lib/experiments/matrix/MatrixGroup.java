@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -18,8 +17,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.clients.group.GroupHistory;
@@ -39,25 +38,14 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
     private static final int MOST_NAMES = 100;
 
     final BuiltInGroup members;
-    private final MatrixCluster cluster;
     private final MatrixCell cell;
     private final MatrixLoad load;
-    private final ExecutorService background;
     final String name;
     private long sessionMs = SESSION_MS;
     private int rebalancesBefore;
 
     /** @param outputTopic where a mode with an output writes to */
-    MatrixGroup(
-            MatrixCluster cluster,
-            MatrixCell cell,
-            MatrixLoad load,
-            String outputTopic,
-            Path ledger,
-            ExecutorService background)
-            throws Exception {
-        this.background = background;
-        this.cluster = cluster;
+    MatrixGroup(MatrixCell cell, MatrixLoad load, String outputTopic, Path ledger) throws Exception {
         this.cell = cell;
         this.load = load;
         name = chooseName(load);
@@ -75,7 +63,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
             sessionMs = limitSession();
         }
         options.processes = true;
-        members = new BuiltInGroup(cluster.cluster, options, event -> {});
+        members = new BuiltInGroup(load.cluster.cluster, options, event -> {});
     }
 
     /**
@@ -84,19 +72,11 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
      */
     static String chooseName(MatrixLoad load) throws Exception {
         new GroupOffsets(load.admin, load.topic, load.topic, false).committed(); // creates the topic of the offsets
-        String offsets = "__consumer_offsets";
-        List<TopicPartitionInfo> partitions = load.admin
-                .describeTopics(List.of(offsets))
-                .allTopicNames()
-                .get()
-                .get(offsets)
-                .partitions();
+        List<Node> leaders = load.leaders("__consumer_offsets");
         int controller = load.controller();
         return IntStream.range(0, MOST_NAMES)
                 .mapToObj(number -> load.topic + "-" + number)
-                .filter(group -> partitions
-                                .get(Utils.abs(group.hashCode()) % partitions.size())
-                                .leader()
+                .filter(group -> leaders.get(Utils.abs(group.hashCode()) % leaders.size())
                                 .id()
                         != controller)
                 .findFirst()
@@ -121,7 +101,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
                 load.admin.describeConfigs(List.of(broker)).all().get().get(broker);
         long minimum = Long.parseLong(KafkaSettings.require(settings, "group.consumer.min.session.timeout.ms"));
         if (minimum > SESSION_MS) {
-            cluster.say(
+            load.cluster.say(
                     "   The brokers don't allow a session timeout of %d s, so the group uses %d s.",
                     SESSION_MS / 1000, minimum / 1000);
         }
@@ -168,7 +148,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
 
     @Override
     public void start() throws Exception {
-        members.start(background);
+        members.start(load.background);
     }
 
     /** Waits until the group keeps up with the producer. Only later rebalances count as the cost of the fault. */
@@ -219,13 +199,9 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         return measured;
     }
 
-    /** Ends the members where the run did not, and deletes the group where the cluster stays. */
     @Override
     public void close() throws Exception {
-        boolean interrupted = Thread.interrupted();
-        abort();
-        if (!cluster.isOwn()) delete(cluster, load, name, this::resetSession);
-        if (interrupted) Thread.currentThread().interrupt();
+        end(this, load, name, this::resetSession);
     }
 
     private Void resetSession() throws Exception {
@@ -233,13 +209,22 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         return null;
     }
 
-    /** Deletes a group, and before that what goes with it. */
-    static void delete(MatrixCluster cluster, MatrixLoad load, String name, Callable<Void> rest) throws Exception {
-        try {
-            rest.call();
-            load.admin.deleteConsumerGroups(List.of(name)).all().get();
-        } catch (ExecutionException e) {
-            cluster.say("Group %s could not be deleted: %s", name, Cli.reason(e));
+    /** Stops a group, even after Ctrl-C. If the cluster outlives the matrix, it also deletes the group. */
+    static void end(Workload group, MatrixLoad load, String name, Callable<Void> beforeDeletion) throws Exception {
+        boolean wasInterrupted = Thread.interrupted();
+        group.abort();
+
+        if (!load.cluster.isOwn()) {
+            try {
+                beforeDeletion.call();
+                load.admin.deleteConsumerGroups(List.of(name)).all().get();
+            } catch (ExecutionException e) {
+                load.cluster.say("Group %s could not be deleted: %s", name, Cli.reason(e));
+            }
+        }
+
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -12,6 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.ResilientProducer;
 import scripts.lib.core.cli.Cli;
@@ -33,10 +35,10 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
     final Admin admin;
     final ProducingClient producer;
 
-    private final MatrixCluster cluster;
+    final MatrixCluster cluster;
     private final MatrixCell cell;
     private final List<String> topics = new ArrayList<>();
-    private final ExecutorService background;
+    final ExecutorService background;
     private boolean clusterIsWhole;
 
     /** Is set when the producer has stopped. */
@@ -70,6 +72,13 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
     void createTopic(String name) throws Exception {
         topics.add(name);
         cluster.createTopic(admin, name, PARTITIONS, cell.topicConfigs());
+    }
+
+    /** Returns the leader of each partition, in the order of the partitions. */
+    List<Node> leaders(String name) throws Exception {
+        return admin.describeTopics(List.of(name)).allTopicNames().get().get(name).partitions().stream()
+                .map(TopicPartitionInfo::leader)
+                .toList();
     }
 
     /** Returns the node that is the active controller. */

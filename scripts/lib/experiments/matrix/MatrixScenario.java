@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
 import scripts.KillNode;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.NetworkFault;
@@ -78,14 +78,7 @@ final class MatrixScenario {
             avoided.add(KillNode.coordinator(load.admin, group.get()).id());
         }
 
-        TopicDescription topic = load.admin
-                .describeTopics(List.of(load.topic))
-                .allTopicNames()
-                .get()
-                .get(load.topic);
-        List<Integer> leaders = topic.partitions().stream()
-                .map(partition -> partition.leader().id())
-                .toList();
+        List<Integer> leaders = load.leaders(load.topic).stream().map(Node::id).toList();
         return onNode(
                 fault,
                 leaders.stream().filter(id -> !avoided.contains(id)).findFirst().orElse(leaders.get(0)));

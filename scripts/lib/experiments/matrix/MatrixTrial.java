@@ -4,7 +4,6 @@ import static scripts.lib.experiments.matrix.Measure.*;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -19,6 +18,7 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.processing.ProcessingAnomaly;
+import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ProgramOutput;
 import scripts.lib.checks.reported.ReportedAnomaly;
@@ -167,7 +167,7 @@ final class MatrixTrial {
         Path ledger = folder.ledgerOf(output);
         if (cell.mode().hasOutput()) load.createTopic(output);
         // The group is checked before it is closed, which deletes its offsets.
-        try (MatrixGroup group = new MatrixGroup(cluster, cell, load, output, ledger, background)) {
+        try (MatrixGroup group = new MatrixGroup(cell, load, output, ledger)) {
             Callable<List<ScenarioAction>> actions = () -> {
                 group.awaitSteadyState();
                 return new MatrixScenario(plan, load, Optional.of(group.name)).actions();
@@ -189,7 +189,7 @@ final class MatrixTrial {
 
     private MatrixRun breakUnderOwnGroup(MatrixLoad load) throws Exception {
         Path ledger = folder.ledgerOf(load.topic + "own");
-        try (MatrixUserGroup group = new MatrixUserGroup(cluster, folder, load, plan, ledger, background)) {
+        try (MatrixUserGroup group = new MatrixUserGroup(load, plan, ledger, folder.output())) {
             MatrixRun run = group.run();
             if (run.verdict().equals("fail")) keep(ledger, "fail", List.of());
             return run;
@@ -199,7 +199,8 @@ final class MatrixTrial {
     }
 
     private MatrixRun check(Map<Measure, Long> measured, Path ledger) throws Exception {
-        ProcessingVerdict verdict = cluster.checkProcessing(ledger);
+        Cli.Common common = cluster.connection("check-processing", event -> {});
+        ProcessingVerdict verdict = ProcessingChecker.check(common, List.of(ledger.toFile()));
         verdict.requireNotInterrupted();
         if (verdict.verdict().equals("fail")) { // the mode promises that this does not happen
             keep(ledger, "fail", List.of(verdict.fields().asMap()));

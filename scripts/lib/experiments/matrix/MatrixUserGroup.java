@@ -7,7 +7,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
@@ -32,24 +31,15 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
     private final ProgramCommand command;
     private final String groupId;
     private final UserGroup group;
-    private final ExecutorService background;
     private final long startNanos = System.nanoTime();
 
-    MatrixUserGroup(
-            MatrixCluster cluster,
-            MatrixFolder directory,
-            MatrixLoad load,
-            MatrixRun.Plan plan,
-            Path ledger,
-            ExecutorService background)
-            throws Exception {
-        this.background = background;
-        this.cluster = cluster;
+    MatrixUserGroup(MatrixLoad load, MatrixRun.Plan plan, Path ledger, Path output) throws Exception {
+        cluster = load.cluster;
         this.load = load;
         this.plan = plan;
         command = cluster.program.orElseThrow();
         groupId = MatrixGroup.chooseName(load);
-        group = new UserGroup(cluster.cluster, command, load.topic, groupId, ledger, directory.output());
+        group = new UserGroup(cluster.cluster, command, load.topic, groupId, ledger, output);
     }
 
     MatrixRun run() throws Exception {
@@ -64,7 +54,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
 
     @Override
     public void start() throws Exception {
-        group.start(background);
+        group.start(load.background);
     }
 
     @Override
@@ -121,18 +111,8 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         return new MatrixRun.Result(result.word(), elapsedMs, incompleteReasons);
     }
 
-    /** Stops the program if it is still running, and deletes the group if the cluster outlives the matrix. */
     @Override
     public void close() throws Exception {
-        boolean wasInterrupted = Thread.interrupted();
-
-        abort();
-        if (!cluster.isOwn()) {
-            MatrixGroup.delete(cluster, load, groupId, () -> null);
-        }
-
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        MatrixGroup.end(this, load, groupId, () -> null);
     }
 }

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
@@ -32,7 +33,6 @@ final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener
     private static final int PARTITIONS = 3;
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
-    private static final long POLL_INTERVAL_MS = 100;
 
     /** The programs get up to this long to resume after the cluster recovers, because some clients retry rarely. */
     private static final long MAX_RESUME_WAIT_MS = 40_000;
@@ -91,10 +91,7 @@ final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener
             }
         }
 
-        long deadlineNanos = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
-        while (!programs.stream().allMatch(ProgramUnderTest::isReadyForFault) && System.nanoTime() < deadlineNanos) {
-            Thread.sleep(POLL_INTERVAL_MS);
-        }
+        Await.within(STARTUP_TIMEOUT, () -> programs.stream().allMatch(ProgramUnderTest::isReadyForFault));
         programs.forEach(ProgramUnderTest::markFaultStart);
     }
 

@@ -25,7 +25,7 @@ import scripts.lib.faults.model.MemberFault;
  * <p>The methods that act on a member return that member's name. If their argument is null, they choose the first
  * running member.
  */
-public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
+public final class BuiltInGroup implements MemberFault.Group {
     /** Reassigns a dead member's partitions after 10 seconds instead of Kafka's default of 45 seconds. */
     public static final String SESSION_TIMEOUT_PROPERTY = "session.timeout.ms=10000";
 
@@ -50,7 +50,7 @@ public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
         group = new ProcessingGroup(options, cluster.connection("resilient-consumer", cluster.err(), listener));
     }
 
-    @Override
+    /** Starts the members, and waits until every partition is assigned. */
     public void start(ExecutorService background) throws Exception {
         consumeTask = background.submit(group::consume);
         await("assigned", this::isSharedAfterStart);
@@ -70,7 +70,7 @@ public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
         await("assigned", group::isShared);
     }
 
-    @Override
+    /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
         // A group that has stopped can't be queried.
         Await.requireAlive(consumeTask);
@@ -88,7 +88,6 @@ public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
         cluster.await(conditionName, consumeTask, condition);
     }
 
-    @Override
     public int partitions() {
         return group.partitions();
     }
@@ -103,7 +102,7 @@ public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
         return consumeTask.get();
     }
 
-    @Override
+    /** Stops the members if they are still running. */
     public void abort() throws Exception {
         if (pausedMember != null) {
             // A paused process can't leave the group gracefully.

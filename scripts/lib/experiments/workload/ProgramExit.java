@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import scripts.lib.core.cli.Messages;
 
 /**
  * An exit of the user's program that the lab didn't request.
@@ -15,13 +14,6 @@ import scripts.lib.core.cli.Messages;
 public record ProgramExit(int code, Instant at, Path output) {
     public boolean isFailure() {
         return code != 0;
-    }
-
-    /** Returns the error message for a program that exited during startup. */
-    String describeStartupFailure(String command, Messages messages) {
-        String lastLine = lastLine();
-        String key = lastLine.isEmpty() ? "program.ended-silent" : "program.ended-first";
-        return messages.text(key, command, code, output, lastLine);
     }
 
     /** Returns the last line of the program's output, or an empty string if the output is empty or unreadable. */

@@ -31,15 +31,14 @@ import scripts.lib.core.cli.Cli;
  * Runs the user's consumer group behind a witness proxy. The program may use any language and any number of members.
  * The proxy sees deliveries and commits, but it can't tell whether the program processed the records.
  */
-public final class UserGroup implements ConsumingGroup {
+public final class UserGroup {
     /** All partitions must be assigned within this time after the program starts. */
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ExperimentCluster cluster;
     private final String topic;
     private final String groupId;
-    private final WitnessedProgram.Config config;
-    private WitnessedProgram program;
+    private final WitnessedProgram program;
     private Admin admin;
     private CommitWatch commitWatch;
     private Future<?> commitWatchTask;
@@ -57,15 +56,15 @@ public final class UserGroup implements ConsumingGroup {
         this.cluster = cluster;
         this.topic = topic;
         this.groupId = groupId;
-        config = new WitnessedProgram.Config(command, Map.of("topic", topic, "group", groupId), ledger, output);
+        program = new WitnessedProgram(cluster, command, ledger, output);
     }
 
-    @Override
+    /** Starts the members, and waits until every partition is assigned. */
     public void start(ExecutorService background) throws Exception {
         admin = cluster.common.admin();
         partitionCount = groupOffsets().ends(OffsetSpec.latest()).size();
 
-        program = new WitnessedProgram(cluster, config, cluster.common.listener, this::commitStartOffsets);
+        program.start(Map.of("topic", topic, "group", groupId), cluster.common.listener, this::commitStartOffsets);
         GroupAssignment assignment = new GroupAssignment(admin, groupId, topic);
         Callable<Boolean> isAssigned = () -> assignment.pollPartitions() == partitionCount;
         boolean hasStarted = program.awaitWhileRunning(ASSIGNMENT_TIMEOUT, () -> isShareGroup() || isAssigned.call());
@@ -112,24 +111,19 @@ public final class UserGroup implements ConsumingGroup {
             return cluster.words.text("program.share-group", Cli.printable(String.join(", ", program.shareGroups())));
         }
 
-        String command = config.command().shown();
-        Optional<ProgramExit> exit = program.unexpectedExit();
-        if (exit.isPresent()) {
-            return exit.get().describeStartupFailure(command, cluster.words);
-        }
-
+        String command = program.command.shown();
         long timeoutSeconds = ASSIGNMENT_TIMEOUT.toSeconds();
-        return cluster.words.text(
-                "program.no-member", command, groupId, partitionCount, topic, timeoutSeconds, config.output());
+        String unassigned = cluster.words.text(
+                "program.no-member", command, groupId, partitionCount, topic, timeoutSeconds, program.output);
+        return program.describeEarlyExit().orElse(unassigned);
     }
 
-    @Override
+    /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
         Callable<Boolean> caughtUp = groupOffsets().caughtUp();
         return program.awaitWhileRunning(ExperimentCluster.PATIENCE, caughtUp);
     }
 
-    @Override
     public int partitions() {
         return partitionCount;
     }
@@ -167,7 +161,7 @@ public final class UserGroup implements ConsumingGroup {
      * @param powerLoss the run's power cuts, which may explain a loss
      */
     public List<Verdict<?>> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
-        List<File> ledgers = List.of(config.ledger().toFile());
+        List<File> ledgers = List.of(program.ledger.toFile());
 
         List<Verdict<?>> verdicts = new ArrayList<>(DeliveryCheck.checkGroups(common, ledgers));
         if (verdicts.isEmpty()) {
@@ -186,14 +180,12 @@ public final class UserGroup implements ConsumingGroup {
         return new ConsumerVerdict(outcome, groupId, topic, List.of(), 0, 0);
     }
 
-    @Override
+    /** Stops the members if they are still running. */
     public void abort() throws Exception {
         if (commitWatchTask != null) {
             commitWatchTask.cancel(true);
         }
-        if (program != null) {
-            program.stop();
-        }
+        program.stop();
         if (admin != null) {
             admin.close(Duration.ZERO);
         }

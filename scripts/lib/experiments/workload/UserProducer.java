@@ -41,9 +41,8 @@ public final class UserProducer implements ProducingClient {
 
     private final ExperimentCluster cluster;
     private final String topic;
-    private final WitnessedProgram.Config config;
+    private final WitnessedProgram program;
     private final WitnessedWrites writes;
-    private WitnessedProgram program;
 
     /**
      * @param command the program's command, which may contain {topic} and {bootstrap}
@@ -53,15 +52,17 @@ public final class UserProducer implements ProducingClient {
     public UserProducer(ExperimentCluster cluster, ProgramCommand command, String topic, Path ledger, Path output) {
         this.cluster = cluster;
         this.topic = topic;
-        config = new WitnessedProgram.Config(command, Map.of("topic", topic), ledger, output);
+        program = new WitnessedProgram(cluster, command, ledger, output);
         writes = new WitnessedWrites(topic);
     }
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        program = new WitnessedProgram(cluster, config, this::onWitnessEvent, () -> {});
+        program.start(Map.of("topic", topic), this::onWitnessEvent, () -> {});
         if (!program.awaitWhileRunning(FIRST_WRITE_TIMEOUT, () -> partitions() > 0)) {
-            throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
+            String silent = cluster.words.text(
+                    "program.silent", program.command.shown(), topic, FIRST_WRITE_TIMEOUT.toSeconds(), program.output);
+            throw new Cli.Exit(Cli.INCOMPLETE, program.describeEarlyExit().orElse(silent));
         }
 
         int partitionCount = fetchPartitionCount();
@@ -86,15 +87,6 @@ public final class UserProducer implements ProducingClient {
                     admin.describeTopics(List.of(topic)).allTopicNames().get();
             return descriptions.get(topic).partitions().size();
         }
-    }
-
-    private String describeStartupFailure() {
-        String command = config.command().shown();
-        Optional<ProgramExit> exit = program.unexpectedExit();
-        if (exit.isPresent()) {
-            return exit.get().describeStartupFailure(command, cluster.words);
-        }
-        return cluster.words.text("program.silent", command, topic, FIRST_WRITE_TIMEOUT.toSeconds(), config.output());
     }
 
     /**
@@ -137,7 +129,7 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Optional<ProgramReport> report() {
-        return Optional.of(new ProgramReport(config.command().shown(), writes.settings(), program.unexpectedExit()));
+        return Optional.of(new ProgramReport(program.command.shown(), writes.settings(), program.unexpectedExit()));
     }
 
     /** The summary counts only acknowledgements and errors. The outcome of retried records is in the ledger. */
@@ -152,13 +144,13 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
-        List<File> ledgers = List.of(config.ledger().toFile());
+        List<File> ledgers = List.of(program.ledger.toFile());
         return worstFirst(DeliveryCheck.checkWitnessed(common, ledgers, powerLoss), topic);
     }
 
     @Override
     public List<ConsumerVerdict> checkGroups(Cli.Common common) throws Exception {
-        return DeliveryCheck.checkGroups(common, List.of(config.ledger().toFile()));
+        return DeliveryCheck.checkGroups(common, List.of(program.ledger.toFile()));
     }
 
     /** Sorts by result and then by the number of lost records. In a tie, the lab's topic comes first. */
@@ -172,8 +164,6 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public void abort() throws Exception {
-        if (program != null) {
-            program.stop();
-        }
+        program.stop();
     }
 }

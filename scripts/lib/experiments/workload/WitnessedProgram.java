@@ -16,37 +16,44 @@ import scripts.lib.faults.wire.WireFault;
 final class WitnessedProgram {
     private static final long POLL_INTERVAL_MS = 20;
 
-    /**
-     * Specifies the program and its files.
-     *
-     * @param placeholders the values of the command's placeholders, except for {bootstrap}
-     * @param ledger the file in which the proxy records the brokers' responses
-     * @param output the file that receives the program's stdout and stderr
-     */
-    record Config(ProgramCommand command, Map<String, String> placeholders, Path ledger, Path output) {}
+    final ProgramCommand command;
+    final Path ledger;
+    final Path output;
+    private final ExperimentCluster cluster;
+    private ClusterWitness witness;
+    private RunningProgram program;
 
-    private final ClusterWitness witness;
-    private final RunningProgram program;
+    WitnessedProgram(ExperimentCluster cluster, ProgramCommand command, Path ledger, Path output) {
+        this.cluster = cluster;
+        this.command = command;
+        this.ledger = ledger;
+        this.output = output;
+    }
 
     /**
      * Starts the proxy and then the program.
      *
+     * @param values the values of the command's placeholders, except for {bootstrap}
      * @param listener receives the proxy's events
      * @param beforeGroupRequest runs before each request that joins a consumer group or fetches its offsets
      */
-    WitnessedProgram(
-            ExperimentCluster cluster,
-            Config config,
-            Consumer<Map<String, Object>> listener,
-            Runnable beforeGroupRequest)
+    void start(Map<String, String> values, Consumer<Map<String, Object>> listener, Runnable beforeGroupRequest)
             throws Exception {
-        witness = new ClusterWitness(cluster, config.ledger, listener);
-        witness.ledger.guarantee = config.command.guarantee();
+        witness = new ClusterWitness(cluster, ledger, listener);
+        witness.ledger.guarantee = command.guarantee();
         witness.ledger.beforeGroupRequest = beforeGroupRequest;
 
-        Map<String, String> placeholders = new HashMap<>(config.placeholders);
+        Map<String, String> placeholders = new HashMap<>(values);
         placeholders.put("bootstrap", witness.bootstrap());
-        program = new RunningProgram(config.command, placeholders, config.output);
+        program = new RunningProgram(command, placeholders, output);
+    }
+
+    /** Returns the error message for a program that exited during startup, or empty if it is still running. */
+    Optional<String> describeEarlyExit() {
+        return unexpectedExit().map(exit -> {
+            String key = exit.lastLine().isEmpty() ? "program.ended-silent" : "program.ended-first";
+            return cluster.words.text(key, command.shown(), exit.code(), output, exit.lastLine());
+        });
     }
 
     Set<String> shareGroups() {
@@ -81,7 +88,9 @@ final class WitnessedProgram {
 
     /** Stops the program if it is still running. Then closes the proxy, which completes the ledger. */
     synchronized void stop() throws Exception {
-        program.stop();
-        witness.close();
+        if (program != null) {
+            program.stop();
+            witness.close();
+        }
     }
 }

@@ -148,7 +148,7 @@ public class Grade implements Callable<Integer> {
             common.out.print(
                     isTerminal
                             ? new StudentResults(grades, messages).format(width)
-                            : new GradeTable(grades, messages).format(width));
+                            : new GradeTable(grades, messages).format());
             common.out.flush();
         }
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));

@@ -7,8 +7,6 @@ import scripts.lib.core.cli.Cli;
 
 /** The scenario and the mystery's seed and level that the teacher requires of every run. */
 public record Assignment(Optional<String> scenario, Optional<Long> seed, Optional<Integer> level) {
-    static final Assignment ANY = new Assignment(Optional.empty(), Optional.empty(), Optional.empty());
-
     /** The keys of all remarks about the assignment start with this prefix. */
     static final String KEY_PREFIX = "assigned.";
 

@@ -82,15 +82,16 @@ public final class GradePage {
                 .add(Html.of("p", messages.text("grade.limits")));
     }
 
-    private Html studentTable() {
-        Html headerRow = Html.of("tr");
-        results.columnTitles().forEach(title -> headerRow.add(Html.of("th", title)));
+    private static Html row(String cellTag, List<String> cells) {
+        Html row = Html.of("tr");
+        cells.forEach(cell -> row.add(Html.of(cellTag, cell)));
+        return row;
+    }
 
-        Html studentTable = Html.of("table").with("class", "runs").add(headerRow);
+    private Html studentTable() {
+        Html studentTable = Html.of("table").with("class", "runs").add(row("th", results.columnTitles()));
         for (Grades.Student student : results.students()) {
-            Html row = Html.of("tr").with("class", student.needsLook() ? "look" : "fine");
-            results.cells(student).forEach(cell -> row.add(Html.of("td", cell)));
-            studentTable.add(row);
+            studentTable.add(row("td", results.cells(student)).with("class", student.needsLook() ? "look" : "fine"));
         }
         return Html.of("div").with("class", "wide").add(studentTable);
     }
@@ -118,10 +119,7 @@ public final class GradePage {
     }
 
     private Html runTable() {
-        Html headerRow = Html.of("tr");
-        table.columnTitles().forEach(title -> headerRow.add(Html.of("th", title)));
-        headerRow.add(Html.of("th", messages.text("grade.setup")));
-
+        Html headerRow = row("th", table.columnTitles()).add(Html.of("th", messages.text("grade.setup")));
         Html runTable = Html.of("table").with("class", "runs").add(headerRow);
         grades.entries.forEach(entry -> runTable.add(runRow(entry)));
         return runTable;
@@ -131,8 +129,6 @@ public final class GradePage {
     private Html runRow(Grades.Entry entry) {
         List<String> cells = table.cells(entry);
         int lastColumn = cells.size() - 1;
-        Html row = Html.of("tr");
-        cells.subList(0, lastColumn).forEach(cell -> row.add(Html.of("td", cell)));
 
         Html remarksCell = Html.of("td", cells.get(lastColumn));
         for (Remark.Kind kind : Remark.Kind.values()) {
@@ -140,7 +136,7 @@ public final class GradePage {
                 remarksCell.add(Html.of("p", remark).with("class", kind.name().toLowerCase(Locale.ROOT)));
             }
         }
-        return row.add(remarksCell).add(Html.of("td", describeSetup(entry)));
+        return row("td", cells.subList(0, lastColumn)).add(remarksCell).add(Html.of("td", describeSetup(entry)));
     }
 
     private static String describeSetup(Grades.Entry entry) {

@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 
 /** Formats the grades for a pipe: a table with one row per run, followed by the problems and the wrong answers. */
@@ -22,21 +21,16 @@ public final class GradeTable {
         this.messages = messages;
     }
 
-    /** Returns the complete output, wrapped to the given terminal width. */
-    public String format(int width) {
+    public String format() {
         String details = grades.entries.stream()
                 .flatMap(entry -> details(entry).stream())
-                .map(line -> TerminalWidth.wrap(Cli.printable(line), width) + "\n")
+                .map(line -> Cli.printable(line) + "\n")
                 .collect(Collectors.joining());
 
-        StringBuilder text = new StringBuilder();
-        text.append(TextTable.of(rows(), columnTitles().size(), width)).append('\n');
-        if (!details.isEmpty()) {
-            text.append(details).append('\n');
-        }
-        text.append(TerminalWidth.wrap(messages.text("grade.limits"), width)).append('\n');
-        text.append(TerminalWidth.wrap(summary(), width)).append('\n');
-        return text.toString();
+        return TextTable.of(rows(), columnTitles().size()) + "\n"
+                + (details.isEmpty() ? "" : details + "\n")
+                + messages.text("grade.limits") + "\n"
+                + summary() + "\n";
     }
 
     /** Returns a line that counts the runs that are consistent, inconsistent, or impossible to check. */

@@ -212,7 +212,7 @@ record GradedRun(
     /** Returns the guesses whose solution is known from the run. */
     private static List<GradedAnswer> solvedGuesses(Path eventsFile) throws IOException {
         return Guesses.gradeAll(eventsFile.toFile()).stream()
-                .filter(guess -> !guess.solution().isEmpty())
+                .filter(GradedAnswer::isGraded)
                 .toList();
     }
 

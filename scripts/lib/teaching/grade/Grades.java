@@ -75,17 +75,8 @@ public final class Grades {
     }
 
     /** Finds and grades all submissions in the given files, directories and archives. */
-    public static Grades read(List<Path> arguments) {
-        return read(arguments, Assignment.ANY);
-    }
-
-    /** Also reports the runs that don't match the assignment. */
     public static Grades read(List<Path> arguments, Assignment assignment) {
         return of(new Submissions(GradedRun::read, Submissions.DEFAULT_MAX_BYTES).scan(arguments), assignment);
-    }
-
-    static Grades read(List<Path> arguments, long maxExtractedBytes) {
-        return of(new Submissions(GradedRun::read, maxExtractedBytes).scan(arguments), Assignment.ANY);
     }
 
     static Grades of(List<Finding> arguments, Assignment assignment) {
@@ -192,8 +183,7 @@ public final class Grades {
         if (countRunsWith(Remark.Kind.DISAGREES) > 0) {
             return Cli.ANOMALY;
         }
-        boolean allFinished = entries.stream().noneMatch(entry -> entry.run.hasUnfinishedStep());
-        return allFinished && countRunsWith(Remark.Kind.MISSING) == 0 ? Cli.OK : Cli.INCOMPLETE;
+        return entries.stream().anyMatch(Entry::needsLook) ? Cli.INCOMPLETE : Cli.OK;
     }
 
     /** Returns Russian if all readable runs are in Russian, and English otherwise. */

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -46,10 +47,6 @@ final class Submissions {
     /** Grades the run in a directory, which may be deleted afterwards. */
     interface RunReader {
         GradedRun read(Path directory) throws IOException;
-    }
-
-    private interface Scan {
-        Finding run() throws IOException;
     }
 
     private interface TempDirectoryScan {
@@ -112,10 +109,10 @@ final class Submissions {
     }
 
     /** Turns any failure into a rejection, so that one bad submission doesn't stop the scan. */
-    private static Finding scanOrReject(List<String> path, SubmittedFile file, Scan scan) {
+    private static Finding scanOrReject(List<String> path, SubmittedFile file, Callable<Finding> scan) {
         try {
-            return scan.run();
-        } catch (IOException | RuntimeException e) {
+            return scan.call();
+        } catch (Exception e) {
             return Finding.rejected(path, unreadable(e), signatureOf(file));
         }
     }

@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,12 +20,9 @@ import java.util.zip.CRC32;
 final class TemplateText {
     static final String RESOURCE_NAME = "template-checksums.txt";
 
-    /** A student can write a line with fewer letters and digits by chance, so it counts only within its paragraph. */
-    private static final int MIN_LINE_LENGTH = 20;
-
     private static final int MAX_PARAGRAPH_LINES = 40;
 
-    private static final Set<String> KNOWN_CHECKSUMS = readChecksums();
+    static final Set<String> KNOWN_CHECKSUMS = readChecksums();
 
     private TemplateText() {}
 
@@ -52,22 +48,7 @@ final class TemplateText {
         return remaining;
     }
 
-    /** Returns the checksums that the resource lacks for a version of the template. */
-    static List<String> missingChecksums(String template) {
-        Set<String> checksums = new LinkedHashSet<>();
-        for (String paragraph : template.split("\\n\\s*\\n", -1)) {
-            Stream<String> longLines =
-                    paragraph.lines().map(StoredText::normalize).filter(line -> line.length() >= MIN_LINE_LENGTH);
-            Stream.concat(Stream.of(StoredText.normalize(paragraph)), longLines)
-                    .filter(text -> !text.isEmpty())
-                    .forEach(text -> checksums.add(checksum(text)));
-        }
-
-        checksums.removeAll(KNOWN_CHECKSUMS);
-        return List.copyOf(checksums);
-    }
-
-    private static String checksum(String normalizedText) {
+    static String checksum(String normalizedText) {
         byte[] bytes = normalizedText.getBytes(StandardCharsets.UTF_8);
         CRC32 crc = new CRC32();
         crc.update(bytes);

@@ -17,35 +17,19 @@ import scripts.lib.faults.model.ProcessFault;
  * are visible.
  */
 public enum MysteryFault {
-    DEAD_BROKER(
-            1,
-            "dead-broker",
-            Remedy.SESSION,
-            ProcessFault.KILL,
-            "follower:critical_data-0",
-            "await writes",
-            "await out-of-isr"),
+    DEAD_BROKER(1, Remedy.SESSION, ProcessFault.KILL, "follower:critical_data-0", "await writes", "await out-of-isr"),
     DEAD_CONTROLLER(
             1,
-            "dead-controller",
             Remedy.SESSION,
             ProcessFault.KILL,
             "controller",
             "await controller",
             "await writes",
             "await out-of-isr"),
-    PAUSED(
-            2,
-            "paused",
-            Remedy.CLIENT,
-            ProcessFault.PAUSE,
-            "follower:critical_data-0",
-            "await out-of-isr",
-            "await writes"),
-    TWO_DEAD(1, "two-dead", Remedy.VOTERS, ProcessFault.KILL, "majority", "await no-quorum", "wait 6s"),
+    PAUSED(2, Remedy.CLIENT, ProcessFault.PAUSE, "follower:critical_data-0", "await out-of-isr", "await writes"),
+    TWO_DEAD(1, Remedy.VOTERS, ProcessFault.KILL, "majority", "await no-quorum", "wait 6s"),
     CUT_OFF(
             2,
-            "cut-off",
             Remedy.CLIENT,
             NetworkFault.CUT,
             "leader:critical_data-0 from others",
@@ -53,7 +37,6 @@ public enum MysteryFault {
             "await writes"),
     ONE_WAY(
             3,
-            "one-way",
             Remedy.LAG,
             NetworkFault.CUT,
             "leader:critical_data-0->follower:critical_data-0",
@@ -61,7 +44,6 @@ public enum MysteryFault {
             "await writes"),
     SLOW_LINK(
             3,
-            "slow-link",
             Remedy.LINK,
             NetworkFault.SLOW_LINK,
             "leader:critical_data-0-follower:critical_data-0 by 300ms",
@@ -81,16 +63,14 @@ public enum MysteryFault {
     /** The remedy that would shorten the longest write stall the most. It applies only if no records were lost. */
     final Remedy remedy;
 
-    private final String key;
     private final Fault kind;
     private final String target;
     private final List<String> steps;
 
-    MysteryFault(int level, String key, Remedy remedy, Fault kind, String target, String... steps) {
+    MysteryFault(int level, Remedy remedy, Fault kind, String target, String... steps) {
         this.kind = kind;
         this.target = target;
         this.level = level;
-        this.key = key;
         this.remedy = remedy;
         this.steps = List.of(steps);
     }
@@ -166,6 +146,6 @@ public enum MysteryFault {
     /** Returns the suffix of the message keys that describe and explain this fault. */
     @Override
     public String toString() {
-        return key;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

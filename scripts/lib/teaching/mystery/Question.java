@@ -3,71 +3,28 @@ package scripts.lib.teaching.mystery;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The questions of a mystery, in the order in which the lab asks them. The default methods handle multiple-choice
- * questions, where the student enters the number of a choice, starting at 1.
+ * The questions of a mystery, in the order in which the lab asks them. For a multiple-choice question,
+ * the student enters the number of a choice, starting at 1.
  */
 enum Question {
-    WHAT {
-        @Override
-        List<String> choiceKeys() {
-            return Stream.of(MysteryFault.values())
-                    .map(fault -> "riddle." + fault)
-                    .toList();
-        }
-    },
-    NODES {
-        @Override
-        boolean isValid(String answer) {
-            return !parseNodeIds(answer).isEmpty();
-        }
-
-        @Override
-        boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
-            return parseNodeIds(answer).equals(facts.affectedNodes());
-        }
-    },
-    TIME {
-        @Override
-        boolean isValid(String answer) {
-            // "24:00:05" contains a time too. Earlier releases stored such answers, so grading still reads them.
-            Matcher time = TIME_OF_DAY.matcher(answer);
-            return time.find() && !isDigitAt(answer, time.start() - 1) && !isDigitAt(answer, time.end());
-        }
-
-        @Override
-        boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
-            LocalTime actual = LocalTime.ofInstant(facts.startTime(), ZoneOffset.UTC);
-            long errorSeconds = Duration.between(actual, parseTime(answer).orElseThrow())
-                    .abs()
-                    .toSeconds();
-            long errorAcrossMidnightSeconds = Duration.ofDays(1).toSeconds() - errorSeconds;
-            return Math.min(errorSeconds, errorAcrossMidnightSeconds) <= TIME_TOLERANCE_SECONDS;
-        }
-    },
-    LOST {
-        @Override
-        List<String> choiceKeys() {
-            return List.of("lost.yes", "lost.no");
-        }
-    },
-    REMEDY {
-        @Override
-        List<String> choiceKeys() {
-            return Stream.of(Remedy.values()).map(remedy -> "remedy." + remedy).toList();
-        }
-    };
+    WHAT,
+    NODES,
+    TIME,
+    LOST,
+    REMEDY;
 
     static final int TIME_TOLERANCE_SECONDS = 10;
 
@@ -76,7 +33,16 @@ enum Question {
 
     /** Returns the message keys of the choices, or an empty list if the answer is free text. */
     List<String> choiceKeys() {
-        return List.of();
+        return switch (this) {
+            case WHAT -> keys("riddle.", MysteryFault.values());
+            case LOST -> List.of("lost.yes", "lost.no");
+            case REMEDY -> keys("remedy.", Remedy.values());
+            case NODES, TIME -> List.of();
+        };
+    }
+
+    private static List<String> keys(String prefix, Enum<?>[] choices) {
+        return Stream.of(choices).map(choice -> prefix + choice).toList();
     }
 
     /** Returns true if the solution depends on whether records were lost. */
@@ -91,6 +57,14 @@ enum Question {
 
     /** Returns true if the answer has the expected format, whether or not it is right. */
     boolean isValid(String answer) {
+        if (this == NODES) {
+            return !parseNodeIds(answer).isEmpty();
+        }
+        if (this == TIME) {
+            // "24:00:05" contains a time too. Earlier releases stored such answers, so grading still reads them.
+            Matcher time = TIME_OF_DAY.matcher(answer);
+            return time.find() && !isDigitAt(answer, time.start() - 1) && !isDigitAt(answer, time.end());
+        }
         if (!answer.matches("\\d{1,2}")) {
             return false;
         }
@@ -104,7 +78,11 @@ enum Question {
      * @param lostRecords the number of acknowledged records that the checks didn't find
      */
     boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
-        return choiceKey(answer).equals(solutionKey(facts, lostRecords));
+        return switch (this) {
+            case NODES -> parseNodeIds(answer).equals(facts.affectedNodes());
+            case TIME -> isNear(answer, LocalTime.ofInstant(facts.startTime(), ZoneOffset.UTC));
+            case WHAT, LOST, REMEDY -> choiceKey(answer).equals(solutionKey(facts, lostRecords));
+        };
     }
 
     /** Returns the message key of the right choice. */
@@ -133,16 +111,13 @@ enum Question {
         return index >= 0 && index < text.length() && Character.isDigit(text.charAt(index));
     }
 
-    private static Optional<LocalTime> parseTime(String answer) {
-        Matcher time = TIME_OF_DAY.matcher(answer);
-        if (!time.find()) {
-            return Optional.empty();
-        }
+    private static boolean isNear(String answer, LocalTime actual) {
+        MatchResult time = TIME_OF_DAY.matcher(answer).results().findFirst().orElseThrow();
+        LocalTime given = LocalTime.parse(time.group(), DateTimeFormatter.ofPattern("H:mm:ss", Locale.ROOT));
 
-        int hour = Integer.parseInt(time.group(1));
-        int minute = Integer.parseInt(time.group(2));
-        int second = Integer.parseInt(time.group(3));
-        return Optional.of(LocalTime.of(hour, minute, second));
+        long errorSeconds = Duration.between(actual, given).abs().toSeconds();
+        long errorAcrossMidnightSeconds = Duration.ofDays(1).toSeconds() - errorSeconds;
+        return Math.min(errorSeconds, errorAcrossMidnightSeconds) <= TIME_TOLERANCE_SECONDS;
     }
 
     /** Returns the suffix of the message keys for this question. */

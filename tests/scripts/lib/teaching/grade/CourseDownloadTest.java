@@ -44,8 +44,8 @@ class CourseDownloadTest {
 
     /** Grades the download as a zip file and as a directory, which must give the same results. */
     private Grades grade(String name, Map<String, byte[]> files) throws IOException {
-        Grades zipped = Grades.read(List.of(Files.write(directory.resolve(name + ".zip"), zip(files))));
-        Grades unpacked = Grades.read(List.of(unpacked(files, directory.resolve(name))));
+        Grades zipped = Graded.read(List.of(Files.write(directory.resolve(name + ".zip"), zip(files))));
+        Grades unpacked = Graded.read(List.of(unpacked(files, directory.resolve(name))));
 
         assertEquals(csv(zipped), csv(unpacked));
         return zipped;
@@ -110,7 +110,7 @@ class CourseDownloadTest {
         assertEquals(Cli.ANOMALY, grades.exitCode());
 
         try (Stream<Path> arguments = Files.list(directory.resolve("submissions"))) {
-            assertEquals(csv(grades), csv(Grades.read(arguments.sorted().toList())));
+            assertEquals(csv(grades), csv(Graded.read(arguments.sorted().toList())));
         }
     }
 
@@ -233,7 +233,7 @@ class CourseDownloadTest {
         files.putAll(filesOf(runA, "group-1/student-y/"));
         files.putAll(filesOf(runB, "group-2/student-z/"));
 
-        Grades grades = Grades.read(List.of(unpacked(files, directory)));
+        Grades grades = Graded.read(List.of(unpacked(files, directory)));
 
         assertEquals(2, grades.countRunsWith(Remark.Kind.DISAGREES));
         assertTrue(results(grades).get(0).contains("student-y"), results(grades).get(0));

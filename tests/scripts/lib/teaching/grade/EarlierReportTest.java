@@ -64,9 +64,9 @@ class EarlierReportTest {
     void doesNotGradeKeptReport() throws Exception {
         handInAndGrade("student-b_2");
 
-        assertEquals(2, Grades.read(List.of(directory)).students.size());
+        assertEquals(2, Graded.read(List.of(directory)).students.size());
         try (Stream<Path> shellPattern = Files.list(directory)) {
-            assertEquals(2, Grades.read(shellPattern.toList()).students.size());
+            assertEquals(2, Graded.read(shellPattern.toList()).students.size());
         }
     }
 

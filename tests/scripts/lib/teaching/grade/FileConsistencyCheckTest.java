@@ -31,7 +31,7 @@ class FileConsistencyCheckTest {
     }
 
     private List<String> remarks(Remark.Kind kind) {
-        Grades grades = Grades.read(List.of(run));
+        Grades grades = Graded.read(List.of(run));
         return grades.entries.get(0).describeRemarks(kind, Grades.messages("en"));
     }
 

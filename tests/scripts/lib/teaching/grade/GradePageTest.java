@@ -116,7 +116,7 @@ class GradePageTest {
             Files.writeString(events, step + Files.readString(events));
         }
 
-        List<FaultComparison> comparisons = FaultComparison.compare(Grades.read(List.of(run, russianRun)).entries);
+        List<FaultComparison> comparisons = FaultComparison.compare(Graded.read(List.of(run, russianRun)).entries);
 
         assertEquals(1, comparisons.size());
         assertEquals(2, comparisons.get(0).costs().size());
@@ -136,8 +136,8 @@ class GradePageTest {
         JSON.std.write(verdict, verdictFile.toFile());
         PlantedSubmission.updateChecksums(run);
 
-        Grades grades = Grades.read(List.of(run));
-        String table = new GradeTable(grades, Grades.messages("en")).format(Integer.MAX_VALUE);
+        Grades grades = Graded.read(List.of(run));
+        String table = new GradeTable(grades, Grades.messages("en")).format();
         String csv = new Gradebook(grades, Grades.messages("en")).csv();
         String html = new GradePage(grades, Grades.messages("en")).html();
 
@@ -170,8 +170,8 @@ class GradePageTest {
                 .producer(32, "end", "p1")
                 .write(stalled);
 
-        Grades grades = Grades.read(List.of(stalled));
-        String table = new GradeTable(grades, Grades.messages("en")).format(Integer.MAX_VALUE);
+        Grades grades = Graded.read(List.of(stalled));
+        String table = new GradeTable(grades, Grades.messages("en")).format();
         String html = new GradePage(grades, Grades.messages("en")).html();
 
         assertTrue(table.contains("at least 30.00 s"), table);

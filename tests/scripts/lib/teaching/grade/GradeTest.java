@@ -128,7 +128,7 @@ class GradeTest {
 
     @Test
     void reportsExactlyTheAlteredRuns() {
-        Grades grades = Grades.read(List.of(submissions));
+        Grades grades = Graded.read(List.of(submissions));
 
         assertEquals(STUDENTS, grades.entries.size());
         Map<String, String> found = disagreements(grades);
@@ -151,7 +151,7 @@ class GradeTest {
             Files.delete(file);
         }
 
-        Map<String, String> found = disagreements(Grades.read(List.of(submissions)));
+        Map<String, String> found = disagreements(Graded.read(List.of(submissions)));
         checksums.forEach((file, text) -> {
             try {
                 Files.writeString(file, text);
@@ -181,7 +181,7 @@ class GradeTest {
         }
 
         assertTrue(runs.size() > 1, "" + runs);
-        assertEquals(Map.of(), disagreements(Grades.read(runs)));
+        assertEquals(Map.of(), disagreements(Graded.read(runs)));
     }
 
     @ParameterizedTest
@@ -190,7 +190,7 @@ class GradeTest {
         Path run = new PlantedSubmission(97, "Yan", "en").write(directory.resolve("without-" + name));
         Files.delete(run.resolve(name));
 
-        Grades grades = Grades.read(List.of(run));
+        Grades grades = Graded.read(List.of(run));
 
         List<String> missing = grades.entries.get(0).describeRemarks(Remark.Kind.MISSING, Grades.messages("en"));
         assertEquals(List.of(name + " is missing, so the checks that need it were skipped."), missing);
@@ -204,7 +204,7 @@ class GradeTest {
         Files.delete(run.resolve(ChecksumFile.FILE_NAME));
         edit(run, text -> text.replace("FAIL", "PASS").replace("fail", "pass").replaceAll("\\b40\\b", "0"));
 
-        String found = "" + disagreements(Grades.read(List.of(run)));
+        String found = "" + disagreements(Graded.read(List.of(run)));
         assertTrue(found.contains("is marked as passed even though it found only"), found);
     }
 
@@ -274,7 +274,7 @@ class GradeTest {
     void usesRussianIfAllRunsAreInRussian() throws Exception {
         Path run = new PlantedSubmission(99, "\u0410\u043d\u043d\u0430", "ru").write(directory.resolve("ru"));
 
-        Grades grades = Grades.read(List.of(run));
+        Grades grades = Graded.read(List.of(run));
 
         assertEquals(Map.of(), disagreements(grades));
         assertEquals("ru", grades.language());

@@ -70,7 +70,7 @@ class GradebookTest {
     @Test
     void writesUtf8ThatExcelRecognizes() throws Exception {
         byte[] download = zip(Map.of("=\u042f, \u00e4_7_assignsubmission_file/a;=1.pdf", bytes("%PDF")));
-        Grades grades = Grades.read(List.of(Files.write(submissions.resolve("download.zip"), download)));
+        Grades grades = Graded.read(List.of(Files.write(submissions.resolve("download.zip"), download)));
 
         assertEquals(
                 "\ufeffIdentifier,Full name,Grade,Last modified (grade),Feedback comments\r\n"

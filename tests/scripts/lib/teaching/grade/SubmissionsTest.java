@@ -49,7 +49,7 @@ class SubmissionsTest {
                 "Cleo_14_assignsubmission_file_/essay.pdf", VERDICT,
                 "__MACOSX/Ben_13_assignsubmission_file_/._verdict.json", VERDICT));
 
-        Grades grades = Grades.read(List.of(writeFile("class.zip", classZip)));
+        Grades grades = Graded.read(List.of(writeFile("class.zip", classZip)));
 
         assertEquals(List.of("Ann Lee", "Ben", "Cleo"), names(grades));
         assertTrue(missingRemarks(grades).contains("doesn't contain a run"), missingRemarks(grades));
@@ -62,7 +62,7 @@ class SubmissionsTest {
 
         assertEquals(
                 List.of("ann", "ben (" + ben + "/runs/1)", "ben (" + ben + "/runs/2)"),
-                names(Grades.read(List.of(ann, ben))));
+                names(Graded.read(List.of(ann, ben))));
     }
 
     @Test
@@ -70,7 +70,7 @@ class SubmissionsTest {
         Path inner = Files.createDirectory(directory.resolve("inner"));
         byte[] traversalZip = zip(Map.of("../../escaped/verdict.json", VERDICT, "/tmp/escaped/verdict.json", VERDICT));
 
-        Grades grades = Grades.read(List.of(Files.write(inner.resolve("evil.zip"), traversalZip)));
+        Grades grades = Graded.read(List.of(Files.write(inner.resolve("evil.zip"), traversalZip)));
 
         assertEquals(2, grades.entries.size());
         assertFalse(Files.exists(directory.resolve("escaped")) || Files.exists(Path.of("/tmp/escaped")));
@@ -81,7 +81,7 @@ class SubmissionsTest {
         Path bomb = writeFile("bomb.zip", zip(Map.of("events.jsonl", new byte[5 * ONE_MB])));
         assertTrue(Files.size(bomb) < 10_000, "the compressed file must be small");
 
-        Grades grades = Grades.read(List.of(bomb), ONE_MB);
+        Grades grades = Graded.read(List.of(bomb), ONE_MB);
 
         assertTrue(missingRemarks(grades).contains("it unpacks to more than 1 MB"), missingRemarks(grades));
     }
@@ -100,7 +100,7 @@ class SubmissionsTest {
                         "Cleo/events.jsonl",
                         new byte[2 * ONE_MB])));
 
-        Grades grades = Grades.read(List.of(classZip), ONE_MB);
+        Grades grades = Graded.read(List.of(classZip), ONE_MB);
 
         assertEquals(List.of("Ann", "Ben", "Cleo"), names(grades));
         assertEquals(1, missingRemarks(grades).split("it unpacks to more than", -1).length - 1, missingRemarks(grades));
@@ -111,7 +111,7 @@ class SubmissionsTest {
         Path odd = writeFile("odd.zip", zip(Map.of("/", VERDICT, "/verdict.json", VERDICT)));
         Path good = writeFile("good.zip", zip(Map.of("verdict.json", VERDICT)));
 
-        Grades grades = Grades.read(List.of(odd, good));
+        Grades grades = Graded.read(List.of(odd, good));
 
         assertEquals(List.of("good", "odd"), names(grades));
         assertFalse(missingRemarks(grades).contains("couldn't be read"), missingRemarks(grades));
@@ -122,7 +122,7 @@ class SubmissionsTest {
         Map<String, byte[]> files =
                 Map.of("verdict.json", VERDICT, "Ann/verdict.json", VERDICT, "Ben/1/verdict.json", VERDICT);
 
-        assertEquals(List.of("Ann", "Ben", "class"), names(Grades.read(List.of(writeFile("class.zip", zip(files))))));
+        assertEquals(List.of("Ann", "Ben", "class"), names(Graded.read(List.of(writeFile("class.zip", zip(files))))));
     }
 
     @Test
@@ -136,7 +136,7 @@ class SubmissionsTest {
         byte[] classZip = zip(Map.of("student-a/ledger.jsonl", VERDICT, "student-b/verdict.json", VERDICT));
 
         List<Finding> findings = new Submissions(reader, ONE_MB).scan(List.of(writeFile("class.zip", classZip)));
-        Grades grades = Grades.of(findings, Assignment.ANY);
+        Grades grades = Grades.of(findings, Graded.ANY);
 
         assertEquals(List.of("student-a", "student-b"), names(grades));
         assertEquals(
@@ -155,7 +155,7 @@ class SubmissionsTest {
         byte[] classZip =
                 zip(Map.of("student-a.zip", zip(archives), "student-b.zip", zip(Map.of("verdict.json", VERDICT))));
 
-        Grades grades = Grades.read(List.of(writeFile("class.zip", classZip)), ONE_MB);
+        Grades grades = Graded.read(List.of(writeFile("class.zip", classZip)), ONE_MB);
 
         assertTrue(missingRemarks(grades).contains("it unpacks to more than 16 MB"), missingRemarks(grades));
         assertEquals("pass", grades.students.get(1).entries().get(0).run().verdict());
@@ -174,11 +174,11 @@ class SubmissionsTest {
         Files.write(Files.createDirectory(students.resolve("Ben")).resolve("notebook.ipynb"), VERDICT);
 
         List<String> expected = List.of("Ann", "Ben");
-        assertEquals(expected, names(Grades.read(List.of(students))));
+        assertEquals(expected, names(Graded.read(List.of(students))));
 
         Map<String, byte[]> files = Map.of(
                 "report.html", VERDICT, "Ann/report.html", VERDICT, "Ann/run.zip", run, "Ben/notebook.ipynb", VERDICT);
-        assertEquals(expected, names(Grades.read(List.of(writeFile("class.zip", zip(files))))));
+        assertEquals(expected, names(Graded.read(List.of(writeFile("class.zip", zip(files))))));
     }
 
     @Test
@@ -186,7 +186,7 @@ class SubmissionsTest {
         byte[] run = zip(Map.of("a/b/c/d/e/f/verdict.json", VERDICT));
         Path classZip = writeFile("class.zip", zip(Map.of("Ann/b/c/d/e/f/g/run.zip", run, "Ben/run.zip", run)));
 
-        Grades grades = Grades.read(List.of(classZip));
+        Grades grades = Graded.read(List.of(classZip));
 
         assertEquals(List.of("Ann", "Ben"), names(grades));
         assertFalse(missingRemarks(grades).contains("doesn't contain a run"), missingRemarks(grades));
@@ -198,7 +198,7 @@ class SubmissionsTest {
         Path rar = writeFile("run.rar", bytes("Rar!"));
         Path good = writeFile("good.zip", zip(Map.of("verdict.json", VERDICT)));
 
-        Grades grades = Grades.read(List.of(corrupt, rar, good));
+        Grades grades = Graded.read(List.of(corrupt, rar, good));
 
         assertEquals(List.of("broken", "good", "run.rar"), names(grades));
         assertTrue(missingRemarks(grades).contains("unsupported format. Only zip, tar"), missingRemarks(grades));
@@ -218,6 +218,6 @@ class SubmissionsTest {
 
         assertEquals(
                 List.of("\u0410\u043d\u043d\u0430", "\u0411\u043e\u0440\u0438\u0441"),
-                names(Grades.read(List.of(writeFile("dos.zip", classZip)))));
+                names(Graded.read(List.of(writeFile("dos.zip", classZip)))));
     }
 }

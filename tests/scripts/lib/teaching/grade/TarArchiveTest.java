@@ -32,7 +32,7 @@ class TarArchiveTest {
     Path directory;
 
     private String result(String name, byte[] archive) throws IOException {
-        Grades grades = Grades.read(List.of(Files.write(directory.resolve(name), archive)), MAX_BYTES);
+        Grades grades = Graded.read(List.of(Files.write(directory.resolve(name), archive)), MAX_BYTES);
 
         assertEquals(1, grades.students.size());
         return new StudentResults(grades, Grades.messages("en")).result(grades.students.get(0));

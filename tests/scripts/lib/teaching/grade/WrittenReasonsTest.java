@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,9 @@ import support.Repository;
 
 /** Fills in the lab's real notebooks, and checks that exactly the student's text is found. */
 class WrittenReasonsTest {
+    /** A student can write a line with fewer letters and digits by chance, so it counts only within its paragraph. */
+    private static final int MIN_LINE_LENGTH = 20;
+
     @TempDir
     Path run;
 
@@ -63,7 +68,7 @@ class WrittenReasonsTest {
             }
 
             templates++;
-            List<String> missing = TemplateText.missingChecksums(markdown);
+            List<String> missing = missingChecksums(markdown);
             assertTrue(
                     missing.isEmpty(),
                     page + " has changed, so grade would take its text for a student's. Append these checksums to"
@@ -109,7 +114,7 @@ class WrittenReasonsTest {
                 template("tutorial.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
         Files.writeString(run.resolve("unused.ipynb"), template("lab.ipynb"));
 
-        String html = new GradePage(Grades.read(List.of(run)), Grades.messages("en")).html();
+        String html = new GradePage(Graded.read(List.of(run)), Grades.messages("en")).html();
 
         assertTrue(html.contains("<blockquote>&lt;script&gt;alert(1)&lt;/script&gt; &amp; $STYLE</blockquote>"), html);
         assertTrue(html.contains("fine; 1 of 2 reasons written"), html);
@@ -124,10 +129,25 @@ class WrittenReasonsTest {
         String cell = "{\"cell_type\":\"markdown\",\"source\":\"No majority was left.\"},";
         Files.writeString(jupyter, Files.readString(jupyter).replaceFirst("\\[", "[" + cell));
 
-        List<WrittenReason> reasons = Grades.read(List.of(run)).students.get(0).reasons();
+        List<WrittenReason> reasons = Graded.read(List.of(run)).students.get(0).reasons();
 
         assertEquals(
                 List.of("The broker was fenced late.", "No majority was left."),
                 reasons.stream().map(WrittenReason::text).toList());
+    }
+
+    /** Returns the checksums that the resource lacks for a version of the template. */
+    private static List<String> missingChecksums(String template) {
+        Set<String> checksums = new LinkedHashSet<>();
+        for (String paragraph : template.split("\\n\\s*\\n", -1)) {
+            Stream<String> longLines =
+                    paragraph.lines().map(StoredText::normalize).filter(line -> line.length() >= MIN_LINE_LENGTH);
+            Stream.concat(Stream.of(StoredText.normalize(paragraph)), longLines)
+                    .filter(text -> !text.isEmpty())
+                    .forEach(text -> checksums.add(TemplateText.checksum(text)));
+        }
+
+        checksums.removeAll(TemplateText.KNOWN_CHECKSUMS);
+        return List.copyOf(checksums);
     }
 }

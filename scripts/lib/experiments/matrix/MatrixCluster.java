@@ -15,8 +15,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import scripts.CreateTopic;
 import scripts.KillNode;
-import scripts.lib.checks.processing.ProcessingChecker;
-import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -53,10 +51,10 @@ public final class MatrixCluster {
     private RunLock lock;
 
     /** The user's own producer, if it takes the place of the lab's. */
-    Optional<ProgramCommand> program = Optional.empty();
+    final Optional<ProgramCommand> program;
 
     /** How it says that a record is stored, if that is asked for. */
-    StoredOptions word = new StoredOptions();
+    final StoredOptions word;
 
     /** Whether the nodes of a cluster of its own are started with links that can be cut. */
     public boolean hasLinks;
@@ -65,17 +63,13 @@ public final class MatrixCluster {
     Faults faults;
 
     /** @param run the folder of the matrix */
-    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run) {
+    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run, MatrixChoice options) {
         this.common = common;
         this.access = access;
+        program = options.program();
+        word = options.own.storedOptions;
         this.run = run.toAbsolutePath().normalize();
         common.patience = KillNode.undoPatience(common.options.timeout);
-    }
-
-    /** @param said how the program says that a record is stored */
-    public void testOwn(Optional<ProgramCommand> command, StoredOptions said) {
-        program = command;
-        word = said;
     }
 
     Admin admin() throws Exception {
@@ -257,11 +251,6 @@ public final class MatrixCluster {
         var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new CreateTopic.Settings(List.of(topic), layout, false, ExperimentCluster.PATIENCE);
         new CreateTopic.Creator(admin, cluster.common.protocol(), settings, ready -> {}).create();
-    }
-
-    /** Compares a group's ledger with the topic and the group's offsets. */
-    ProcessingVerdict checkProcessing(Path ledger) throws Exception {
-        return ProcessingChecker.check(connection("check-processing", event -> {}), List.of(ledger.toFile()));
     }
 
     /** Returns what a check needs. @param listener gets its findings */

@@ -43,6 +43,8 @@ final class NodeStart {
             awaitUnfenced();
             for (LocalNode node : nodes) node.forgetFault();
             up = true;
+        } catch (Cli.Exit e) {
+            throw FailedLogs.keep(e, settings.cluster());
         } finally {
             if (!up) end();
         }
@@ -143,8 +145,7 @@ final class NodeStart {
 
     private void awaitOpen(LocalNode node, List<LocalNode> alive) throws Exception {
         while (!LocalNode.isOpen(node.port)) {
-            String advice = " Run './jbang cluster logs " + node.name + "' to find out why.";
-            pause(alive, node.name + " didn't open its port", advice);
+            pause(alive, node.name + " didn't open its port", " Its log is in " + node.log + ".");
         }
     }
 

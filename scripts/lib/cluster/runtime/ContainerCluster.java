@@ -15,6 +15,7 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.os.DockerCommand;
 import scripts.lib.core.os.OwnFiles;
@@ -93,7 +94,7 @@ public class ContainerCluster extends ExperimentCluster {
         try {
             compose("up", "-d", "--no-recreate", "--wait");
         } catch (Cli.Exit e) {
-            throw new Cli.Exit(e.code, e.getMessage() + " Run 'docker logs kafka01' for details.");
+            throw new Cli.Exit(e.code, e.getMessage() + keepLog(NodeSpec.name(1)));
         }
         report.accept(words.text("containers.up", (System.nanoTime() - began) / 1e9));
     }
@@ -161,7 +162,23 @@ public class ContainerCluster extends ExperimentCluster {
         if (end[1].equals("true")) return ended(name, words.text("node.memory", end[0], name));
         return SIGNALS.contains(end[0])
                 ? words.text("node.outside", name, end[0])
-                : ended(name, words.text("node.code", end[0], name));
+                : ended(name, words.text("node.code", end[0])) + keepLog(name);
+    }
+
+    /** Saves a log, because the run may remove the container. Returns a sentence to append, if there is a log. */
+    private String keepLog(String name) throws Exception {
+        try {
+            Path copy = settings.run().resolve("failed-" + name + ".log");
+            OwnFiles.replace(copy, outputOf(name));
+            return " " + words.text("node.log", name, copy);
+        } catch (IOException | Cli.Exit unavailable) {
+            return "";
+        }
+    }
+
+    /** A JVM that can't start writes only to stderr. */
+    String outputOf(String name) throws Exception {
+        return run(Map.of(), OperatingSystem.inShell("docker logs " + name + " 2>&1"));
     }
 
     /** Returns what kill-node says of each node that has a container. */

@@ -26,6 +26,8 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
+import scripts.lib.cluster.embedded.FailedLogs;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -271,13 +273,24 @@ public class Faults {
                         awaitsCluster && control.runtime().nodes().stream().allMatch(node -> ids.contains(node.id()));
                 List<KillNode.Target> nodes = control.restore(signalled, restored);
                 if (waits) {
-                    control.injector().awaitResponses(nodes);
+                    awaitResponses(control, nodes);
                 }
             }
             ids.forEach(broken::remove);
         } finally {
             broken.removeAll(restored);
             report.accept(restored);
+        }
+    }
+
+    private void awaitResponses(NodeControl control, List<KillNode.Target> nodes) throws Exception {
+        try {
+            control.injector().awaitResponses(nodes);
+        } catch (KillNode.Exit e) {
+            Cli.Exit failure = cluster.common.exit(e);
+            throw cluster.dataDir()
+                    .map(directory -> FailedLogs.keep(failure, new LocalCluster(directory)))
+                    .orElse(failure);
         }
     }
 

@@ -168,7 +168,8 @@ class ClusterLeftoversTest {
         Map<Integer, KillNode.State> states =
                 new HashMap<>(Map.of(1, KillNode.State.DOWN, 2, KillNode.State.RUNNING, 3, KillNode.State.DOWN));
         Map<String, String> ends = new HashMap<>(Map.of("kafka01", "137 false", "kafka03", "137 false"));
-        ContainerCluster containers = new ContainerCluster(cluster.settings, cluster.common, cluster.words) {
+        var settings = new ExperimentCluster.Settings(null, Optional.empty(), home, null, null, home);
+        ContainerCluster containers = new ContainerCluster(settings, cluster.common, cluster.words) {
             @Override
             Map<Integer, KillNode.State> states() {
                 return states;
@@ -177,6 +178,11 @@ class ClusterLeftoversTest {
             @Override
             String howEnded(String name) {
                 return ends.get(name);
+            }
+
+            @Override
+            String outputOf(String name) {
+                return "the reason";
             }
         };
         new ClusterWatch(containers, List.of(), snapshot -> {}).watchNodes(() -> List.of(1), said::add);
@@ -188,8 +194,9 @@ class ClusterLeftoversTest {
                 containers.failures().get("kafka02"));
         ends.put("kafka03", "1 false");
         String why = containers.failures().get("kafka03");
-        assertTrue(
-                why.endsWith(": its container's exit code was 1. Run `docker logs kafka03` to find the cause."), why);
+        Path log = home.resolve("failed-kafka03.log");
+        assertTrue(why.endsWith(": its container's exit code was 1. The log of kafka03 is in " + log + "."), why);
+        assertEquals("the reason", Files.readString(log));
     }
 
     /** A folder that is being deleted may be there for one call, and gone for the next. */

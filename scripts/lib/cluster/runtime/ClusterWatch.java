@@ -183,10 +183,10 @@ public class ClusterWatch {
         return met.get();
     }
 
-    /** Like {@link #await}, but also finds out since when the condition has been true. */
-    public SnapshotHistory.Onset awaitOnset(String condition, long earliestNanos, Predicate<WatchIsr.Snapshot> test)
-            throws Exception {
-        return history.findOnset(await(condition, test), earliestNanos, test);
+    /** Finds out since when a condition has been true that a snapshot has just met. */
+    public SnapshotHistory.Onset findOnset(
+            WatchIsr.Snapshot met, long earliestNanos, Predicate<WatchIsr.Snapshot> test) {
+        return history.findOnset(met, earliestNanos, test);
     }
 
     /** Lets the poll pass that may already be running. It can show a node that has just been killed as healthy. */

@@ -252,7 +252,7 @@ public class LabJournal implements Closeable {
     /** A value of {@link System#nanoTime}, and a function that describes a number of seconds after it. */
     public record Since(long nanoTime, DoubleFunction<String> phrase) {
         /** Returns what counts until something that is that long ago, and not until now, if it came after this. */
-        Since until(Duration ago) {
+        public Since until(Duration ago) {
             long later = nanoTime + ago.toNanos();
             return later < System.nanoTime() ? new Since(later, phrase) : this;
         }

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.engine;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -16,7 +17,7 @@ import scripts.lib.faults.node.Faults;
 /** Runs a scenario's "await" actions, and reports how long each condition took. */
 final class ScenarioConditions {
     /** The state of the cluster when a condition became true, and how long that took. */
-    private record Met(WatchIsr.Snapshot snapshot, LabJournal.Since since) {}
+    private record Met(WatchIsr.Snapshot snapshot, long nanoTime, LabJournal.Since since) {}
 
     private final Rig rig;
     private final ClusterWatch watch;
@@ -24,6 +25,9 @@ final class ScenarioConditions {
     private final LabJournal journal;
     private final FaultSite site;
     private final List<Workload> workloads;
+
+    /** A former leader may have acknowledged writes until this time, which doesn't show that writes have recovered. */
+    private long newLeadersNanos = Long.MIN_VALUE;
 
     ScenarioConditions(Rig rig, FaultSite site, List<Workload> workloads) {
         this.rig = rig;
@@ -54,14 +58,21 @@ final class ScenarioConditions {
         WatchIsr.Snapshot elected = watch.await(
                 "controller", now -> now.controller() >= 0 && !faults.missing().contains(now.controller()));
         long epoch = elected.quorum().epoch();
-        journal.waited(since.until(watch.sinceElection(epoch)), "seen.controller", elected.controller(), epoch);
+
+        // If the controller was elected before the change, the first snapshot that confirms it gives the time.
+        Predicate<WatchIsr.Snapshot> isSame =
+                seen -> seen.controller() >= 0 && seen.quorum().epoch() == epoch;
+        Duration confirmed = watch.findOnset(elected, since.nanoTime(), isSame).age();
+        Duration inOffice = watch.sinceElection(epoch);
+        boolean isNew = !inOffice.isZero() && inOffice.toNanos() < System.nanoTime() - since.nanoTime();
+        journal.waited(since.until(isNew ? inOffice : confirmed), "seen.controller", elected.controller(), epoch);
     }
 
     /** Only the snapshots after the latest change count. */
     private Met awaitSnapshot(String name, LabJournal.Since since, Predicate<WatchIsr.Snapshot> condition)
             throws Exception {
-        SnapshotHistory.Onset onset = watch.awaitOnset(name, since.nanoTime(), condition);
-        return new Met(onset.snapshot(), since.until(onset.age()));
+        SnapshotHistory.Onset onset = watch.findOnset(watch.await(name, condition), since.nanoTime(), condition);
+        return new Met(onset.snapshot(), onset.nanoTime(), since.until(onset.age()));
     }
 
     private void awaitNoQuorum(LabJournal.Since since) throws Exception {
@@ -77,6 +88,7 @@ final class ScenarioConditions {
     private void awaitNewLeaders(LabJournal.Since since) throws Exception {
         Met met = awaitSnapshot(
                 "new-leaders", since, now -> now.alive() && now.partitions().allMatch(this::hasWorkingLeader));
+        newLeadersNanos = met.nanoTime;
         journal.waited(met.since, "seen.new-leaders");
     }
 
@@ -125,7 +137,7 @@ final class ScenarioConditions {
 
     private void awaitWrites(LabJournal.Since since, long changedNanos) throws Exception {
         for (Writing workload : Workload.with(Writing.class, workloads)) {
-            workload.awaitWrites(changedNanos, since);
+            workload.awaitWrites(Math.max(changedNanos, newLeadersNanos), since);
         }
     }
 

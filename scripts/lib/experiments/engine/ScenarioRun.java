@@ -340,10 +340,6 @@ public final class ScenarioRun implements FaultSite {
         conditions.await(
                 condition, new LabJournal.Since(changeStartNanos, texts.timeAfter(stepAction)), changeEndNanos);
         isRecovering &= condition != Condition.IN_SYNC || faults.isAnyActive();
-        if (condition == Condition.NEW_LEADERS) {
-            // A former leader may have acknowledged writes until now, which doesn't show that writes have recovered.
-            changeEndNanos = System.nanoTime();
-        }
     }
 
     @Override

@@ -15,6 +15,7 @@ import scripts.lib.experiments.engine.ScenarioWireFaults;
 import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
+import scripts.lib.experiments.workload.AckHistory;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -39,6 +40,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     private final Config config;
     private final Path ledger;
     private final ExecutorService background;
+    private final AckHistory ackHistory;
     final ScenarioWireFaults wireFaults;
     private volatile int sendErrors;
     private boolean isEndSaid;
@@ -60,6 +62,8 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         this.ledger = ledger;
         this.background = background;
         wireFaults = new ScenarioWireFaults(journal);
+        ackHistory = new AckHistory(topic);
+        journal.listen(ackHistory::accept);
         journal.listen(this::seen);
     }
 
@@ -144,8 +148,11 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     public void awaitWrites(long nanoTime, LabJournal.Since since) throws Exception {
         int written = client.awaitWritesAfter(nanoTime);
         int all = client.partitions();
-        if (written == all) journal.waited(since, "seen.writes", all);
-        else journal.waited(since, "seen.writes-some", written, all);
+        if (written == all) {
+            journal.waited(since.until(ackHistory.sinceResumed(nanoTime, all)), "seen.writes", all);
+        } else {
+            journal.waited(since, "seen.writes-some", written, all);
+        }
         sayEnd();
         reportLongestStall();
     }

@@ -7,6 +7,7 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,8 +19,10 @@ import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.SnapshotHistory.Onset;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.node.Faults;
@@ -106,6 +109,59 @@ class ScenarioRunTest {
             run.perform(action);
         }
         assertTrue(since.get(0) - healed >= 0, "it began before");
+    }
+
+    @Test
+    void conditionsThatWereMetBeforeTheirWaitCountFromThen() throws Exception {
+        long faultNanos = System.nanoTime() - Duration.ofHours(1).toNanos();
+        long onsetNanos = faultNanos + Duration.ofMinutes(5).toNanos();
+        Shape cluster = new Shape(EN, ClusterRoles.CLASSIC);
+        ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
+            @Override
+            public WatchIsr.Snapshot await(String what, Predicate<WatchIsr.Snapshot> condition) {
+                return new WatchIsr.Snapshot("", WatchIsr.Quorum.ledBy(1, 2), List.of(), Map.of(), Set.of(), Map.of());
+            }
+
+            @Override
+            public Duration sinceElection(long epoch) {
+                return Duration.ofHours(2);
+            }
+
+            @Override
+            public Onset findOnset(WatchIsr.Snapshot met, long earliestNanos, Predicate<WatchIsr.Snapshot> test) {
+                return new Onset(met, onsetNanos);
+            }
+        };
+        LabJournal journal = new LabJournal(new Cli.Common(), EN, Writer.nullWriter(), e -> {});
+        journal.mute();
+        journal.begin("", "");
+        Producer producer = new Producer();
+        var conditions = new ScenarioConditions(new Rig(cluster, null, watch, journal, null), null, List.of(producer));
+
+        var since = new LabJournal.Since(faultNanos, seconds -> "in minute " + Math.round(seconds / 60));
+        for (Condition condition : List.of(Condition.CONTROLLER, Condition.NEW_LEADERS, Condition.WRITES)) {
+            conditions.await(condition, since, faultNanos);
+        }
+
+        assertEquals(
+                "Node 1 was the active controller (epoch 2) in minute 5.",
+                journal.step().lines.get(0));
+        assertEquals(onsetNanos, producer.sentAfterNanos);
+    }
+
+    private static final class Producer implements Workload, Writing {
+        private long sentAfterNanos;
+
+        @Override
+        public void awaitWrites(long nanoTime, LabJournal.Since since) {
+            sentAfterNanos = nanoTime;
+        }
+
+        @Override
+        public void start() {}
+
+        @Override
+        public void abort() {}
     }
 
     /** Returns a journal that writes WHEN for a time, so that the time adds no digits. */

@@ -33,6 +33,7 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
@@ -285,9 +286,11 @@ public class Faults {
 
     private void awaitResponses(NodeControl control, List<KillNode.Target> nodes) throws Exception {
         try {
-            control.injector().awaitResponses(nodes);
-        } catch (KillNode.Exit e) {
-            Cli.Exit failure = cluster.common.exit(e);
+            Standalone.call(() -> {
+                control.injector().awaitResponses(nodes);
+                return null;
+            });
+        } catch (Cli.Exit failure) {
             throw cluster.dataDir()
                     .map(directory -> FailedLogs.keep(failure, new LocalCluster(directory)))
                     .orElse(failure);

@@ -7,11 +7,9 @@
 
 package scripts;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
@@ -71,15 +69,9 @@ public class Nodes implements Callable<Integer> {
             rows.add(row.stream().map(Cli::printable).toList());
         }
         if (!common.json) common.out.print(TextTable.of(rows, 5));
-        if (runtime.kind() == KillNode.RuntimeKind.EMBEDDED && !isHidden) reportLinks();
+        if (runtime.kind() == KillNode.RuntimeKind.EMBEDDED && !isHidden) {
+            LinkRules.read(accessOptions.access().dataDir()).ifPresent(rules -> LinkEvents.report(rules, common));
+        }
         return 0;
-    }
-
-    /** Reports the links between nodes that are cut or slow. */
-    private void reportLinks() throws IOException {
-        Optional<LinkRules> rules = LinkRules.read(accessOptions.access().dataDir());
-        if (rules.isEmpty()) return;
-        rules.get().faultedLinks().forEach(link -> common.emit(LinkEvents.of(rules.get(), link)));
-        if (!common.json) common.out.print(TextTable.of(rules.get().tableRows(), 2));
     }
 }

@@ -34,7 +34,6 @@ import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Endpoint;
-import scripts.lib.faults.node.LinkFaultInjector;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -265,7 +264,7 @@ class LinksTest {
     }
 
     private static void isolateNode2(ClusterLinks links, Cli.Common common) throws Exception {
-        links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
+        links.change(rules -> rules.cut(Link.between(2, List.of(1, 3))), common);
     }
 
     @Tag("nightly")

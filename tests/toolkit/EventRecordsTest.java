@@ -143,14 +143,30 @@ class EventRecordsTest {
         int faults = 0;
         for (Map<String, Object> released : releasedEvents()) {
             if ("fault".equals(released.get("type"))) {
-                assertSameFields(released, FaultEvent.from(new Event(released)));
+                assertSameFields(released, toFault(new Event(released)));
                 faults++;
             } else if ("restored".equals(released.get("type"))) {
-                assertSameFields(released, RestoredEvent.from(new Event(released)));
+                assertSameFields(released, toRestored(new Event(released)));
             }
         }
 
         assertTrue(faults > 0, "tests/released has no fault event");
+    }
+
+    private static FaultEvent toFault(Event event) {
+        return new FaultEvent(
+                event.id("node"),
+                event.text("name", null),
+                event.text("mode", null),
+                event.text("runtime", null),
+                Event.instant(event.at()),
+                event.optionalLong("burstMs"),
+                event.optionalLong("everyMs"));
+    }
+
+    private static RestoredEvent toRestored(Event event) {
+        return new RestoredEvent(
+                event.id("node"), event.text("name", null), event.text("runtime", null), Event.instant(event.at()));
     }
 
     @Test

@@ -36,11 +36,7 @@ public final class ClassArchive {
     /** Uses the folder that all clusters of this user share, or one in the data directory where others can write. */
     public ClassArchive(Path dataDir, String kafka) throws IOException {
         this.kafka = kafka;
-        String named = System.getenv("KRAFT_LAB_HOME");
-        Path lab = named == null
-                ? Path.of(System.getProperty("user.home"), ".kraft-lab")
-                : Path.of(named).toAbsolutePath();
-        Path shared = lab.resolve("cache");
+        Path shared = NodesFolder.defaultDataDir().resolveSibling("cache");
         Path folder = OwnFiles.canKeep(shared) ? shared : dataDir.resolve("cache");
         OwnFiles.makeFolders(folder);
         String key = "kafka-" + kafka + "-java-" + System.getProperty("java.vm.version") + "-"
@@ -71,9 +67,7 @@ public final class ClassArchive {
     }
 
     private Stream<ProcessHandle> creators() {
-        return LocalProcess.jvmsWith(MARK)
-                .filter(p ->
-                        LocalProcess.markedPath(p, MARK).filter(archive::equals).isPresent());
+        return LocalProcess.jvmsWith(MARK, archive::equals);
     }
 
     private static Path listOf(LocalNode node) {
@@ -115,9 +109,7 @@ public final class ClassArchive {
     /** Ends its creation, if it is going on. */
     void abandon() throws IOException {
         if (isMissing()) {
-            List<ProcessHandle> creators = creators().toList();
-            creators.forEach(ProcessHandle::destroyForcibly);
-            if (LocalProcess.awaitEnd(creators)) Thread.currentThread().interrupt();
+            LocalProcess.kill(creators().toList());
         }
     }
 

@@ -230,16 +230,9 @@ public final class ClusterOptions {
         if (isOther) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    "A cluster with a different configuration already exists (" + there.describe() + "). Run './jbang"
-                            + " cluster up'"
-                            + " without options"
-                            + " to start that"
-                            + " cluster. To"
-                            + " delete it and"
-                            + " create a new"
-                            + " one, add"
-                            + " --fresh to your"
-                            + " command.");
+                    "A cluster with a different configuration already exists (" + there.describe() + ")."
+                            + " Run './jbang cluster up' without options to start that cluster. To delete it and"
+                            + " create a new one, add --fresh to your command.");
         }
     }
 

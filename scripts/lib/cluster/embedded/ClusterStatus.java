@@ -35,8 +35,7 @@ public final class ClusterStatus {
             rows.add(report(node, process, state));
         }
         if (!common.json) common.out.print(TextTable.of(rows));
-        Optional<LinkRules> links = LinkRules.read(cluster.dataDir);
-        if (links.isPresent()) report(links.get());
+        LinkRules.read(cluster.dataDir).ifPresent(rules -> LinkEvents.report(rules, common));
         if (up == 0) nameOtherCluster();
         return up == cluster.nodes().size();
     }
@@ -50,12 +49,6 @@ public final class ClusterStatus {
             rows.add(List.of(node.name, "" + node.id, "unknown", "" + node.port));
         }
         if (!common.json) common.out.print(TextTable.of(rows));
-    }
-
-    /** Reports the links between nodes that are cut or slow. */
-    private void report(LinkRules links) {
-        links.faultedLinks().forEach(link -> common.emit(LinkEvents.of(links, link)));
-        if (!common.json) common.out.print(TextTable.of(links.tableRows(), 2));
     }
 
     private static String stateOf(LocalNode running) {

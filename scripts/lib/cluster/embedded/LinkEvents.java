@@ -7,6 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.LinkEvent;
 
 /** Describes links as events. {@link LinkRules} can't do that itself, because the forwarder may use only the JDK. */
@@ -29,6 +31,14 @@ public final class LinkEvents {
             }
         }
         return events;
+    }
+
+    /** Emits and prints the links of a cluster that are cut or slow. */
+    public static void report(LinkRules rules, Cli.Common common) {
+        rules.faultedLinks().forEach(link -> common.emit(of(rules, link)));
+        if (!common.json) {
+            common.out.print(TextTable.of(rules.tableRows(), 2));
+        }
     }
 
     /** Returns the state of one link. Disconnected and isolated nodes are reported by {@code fault} events instead. */

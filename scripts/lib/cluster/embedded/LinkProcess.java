@@ -94,19 +94,8 @@ final class LinkProcess {
         findSupervisor().ifPresent(processes::add);
         processes.forEach(ProcessHandle::destroyForcibly);
 
-        LocalProcess.jvmsWith(LocalProcess.NODE).filter(this::isForwarder).forEach(processes::add);
-        processes.forEach(ProcessHandle::destroyForcibly);
-
-        boolean wasInterrupted = LocalProcess.awaitEnd(processes);
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        LocalProcess.jvmsWith(LocalProcess.NODE, directory::equals).forEach(processes::add);
+        LocalProcess.kill(processes);
         Files.deleteIfExists(pidFile);
-    }
-
-    private boolean isForwarder(ProcessHandle jvm) {
-        return LocalProcess.markedPath(jvm, LocalProcess.NODE)
-                .filter(directory::equals)
-                .isPresent();
     }
 }

@@ -24,8 +24,6 @@ public final class LocalNode {
     /** Is in the folder of a power cut that power-off has not finished. */
     public static final String HALF_MADE = "half-made.properties";
 
-    private static final Pattern PARTITION = Pattern.compile("(.+)-\\d+");
-
     public final NodeSpec spec;
     public final int id;
     public final String name;
@@ -62,11 +60,7 @@ public final class LocalNode {
 
     /** Returns whether topics are left on its disk without the meta.properties that says of which cluster they are. */
     boolean isDamaged() throws IOException {
-        if (isFormatted() || !Files.isDirectory(data)) return false;
-        try (Stream<Path> files = Files.list(data)) {
-            return files.map(file -> file.getFileName().toString())
-                    .anyMatch(name -> name.matches(".+-\\d+") && !name.equals("__cluster_metadata-0"));
-        }
+        return !isFormatted() && !partitions().isEmpty();
     }
 
     /** Returns whether it knows of an election, but has no metadata: then no controller was ever active. */
@@ -85,16 +79,26 @@ public final class LocalNode {
         return isLater || name.equals(first + ".log") && file.length() > 0;
     }
 
+    /** Returns the names of the partitions on its disk, without the metadata log. */
+    public List<String> partitions() throws IOException {
+        if (!Files.isDirectory(data)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(data)) {
+            return files.filter(Files::isDirectory)
+                    .map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches(".+-\\d+") && !name.equals("__cluster_metadata-0"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     /** Returns the topics on its disk, without Kafka's own. */
     Set<String> topics() throws IOException {
-        if (!Files.isDirectory(data)) return Set.of();
-        try (Stream<Path> folders = Files.list(data)) {
-            return folders.map(folder -> PARTITION.matcher(folder.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .map(partition -> partition.group(1))
-                    .filter(topic -> !topic.startsWith("__"))
-                    .collect(Collectors.toSet());
-        }
+        return partitions().stream()
+                .map(partition -> partition.substring(0, partition.lastIndexOf('-')))
+                .filter(topic -> !topic.startsWith("__"))
+                .collect(Collectors.toSet());
     }
 
     // ---- The folder and the ports ----
@@ -334,11 +338,8 @@ public final class LocalNode {
     /** Returns the processes of nodes: those of their node.json, and those that an interrupted start left. */
     static Set<ProcessHandle> processes(List<LocalNode> nodes) {
         Set<Path> folders = nodes.stream().map(node -> node.folder).collect(Collectors.toSet());
-        Set<ProcessHandle> processes = LocalProcess.jvmsWith(LocalProcess.NODE)
-                .filter(p -> LocalProcess.markedPath(p, LocalProcess.NODE)
-                        .filter(folders::contains)
-                        .isPresent())
-                .collect(Collectors.toSet());
+        Set<ProcessHandle> processes =
+                LocalProcess.jvmsWith(LocalProcess.NODE, folders::contains).collect(Collectors.toSet());
         nodes.forEach(node -> node.process().ifPresent(processes::add));
         return processes;
     }

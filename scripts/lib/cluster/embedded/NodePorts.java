@@ -2,14 +2,11 @@ package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -78,7 +75,7 @@ public final class NodePorts {
     private static Optional<ServerSocket> bind(int port) throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
-            socket.bind(loopback(port));
+            socket.bind(new InetSocketAddress("127.0.0.1", port));
             return Optional.of(socket);
         } catch (BindException inUse) {
             socket.close();
@@ -118,7 +115,7 @@ public final class NodePorts {
 
     private static void requireNoConflict(Optional<String> conflict, Collection<NodeSpec> nodes, String advice) {
         if (conflict.isPresent()) {
-            String remedy = String.format(Locale.ROOT, advice, findFreeBase(ids(nodes)));
+            String remedy = String.format(Locale.ROOT, advice, findFreeBaseFor(nodes));
             throw new Cli.Exit(Cli.FAILED, conflict.get() + ". " + remedy + ".");
         }
     }
@@ -134,10 +131,6 @@ public final class NodePorts {
                 .map(port -> "Port " + port + " is in use by " + PortOwner.describe(port));
     }
 
-    private static List<Integer> ids(Collection<NodeSpec> nodes) {
-        return nodes.stream().map(NodeSpec::id).toList();
-    }
-
     /**
      * Chooses another port base for a new cluster if the default ports are in use, and logs the reason.
      *
@@ -150,7 +143,7 @@ public final class NodePorts {
         if (conflict.isEmpty() && isKept(NodeSpec.PORT_BASE)) {
             conflict = Optional.of("A run is using the default ports");
         }
-        int portBase = findFreeBase(ids(nodes));
+        int portBase = findFreeBaseFor(nodes);
         if (conflict.isEmpty() || portBase == NodeSpec.PORT_BASE) {
             return Optional.empty();
         }
@@ -162,36 +155,28 @@ public final class NodePorts {
     }
 
     /**
-     * Returns a port base at which all ports of three nodes are free, or the default if there is none. The search goes
+     * Returns a port base at which all ports of these nodes are free, or the default if there is none. The search goes
      * down from the default, because the operating system may assign higher ports to outgoing connections.
      */
-    public static int findFreeBase() {
-        return findFreeBase(NodeSpec.IDS);
-    }
-
-    /** Does the same for these nodes. Dedicated controllers use ports far above the base. */
     public static int findFreeBaseFor(Collection<NodeSpec> nodes) {
-        return findFreeBase(ids(nodes));
+        return findFreeBase(nodes, NodeSpec.PORT_BASE);
     }
 
     static int findFreeBaseBelowDefault(Collection<NodeSpec> nodes) {
         // The default cluster's dedicated controllers and links use ports above its base, never below.
-        return findFreeBase(ids(nodes), NodeSpec.PORT_BASE - PRIVATE_BASE_DISTANCE);
+        return findFreeBase(nodes, NodeSpec.PORT_BASE - PRIVATE_BASE_DISTANCE);
     }
 
-    private static int findFreeBase(Collection<Integer> nodeIds) {
-        return findFreeBase(nodeIds, NodeSpec.PORT_BASE);
-    }
-
-    private static int findFreeBase(Collection<Integer> nodeIds, int highestBase) {
+    private static int findFreeBase(Collection<NodeSpec> nodes, int highestBase) {
         return IntStream.iterate(highestBase, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
                 .filter(base -> isFree(base + CLAIM_PORT_OFFSET) && !isKept(base))
-                .filter(base -> nodeIds.stream().allMatch(id -> areNodePortsFree(id, NodeSpec.firstPort(base, id))))
+                .filter(base -> nodes.stream().allMatch(node -> areNodePortsFree(node.id(), base)))
                 .findFirst()
                 .orElse(NodeSpec.PORT_BASE);
     }
 
-    private static boolean areNodePortsFree(int nodeId, int firstPort) {
+    private static boolean areNodePortsFree(int nodeId, int portBase) {
+        int firstPort = NodeSpec.firstPort(portBase, nodeId);
         boolean sharesAddress = ClusterLinks.detectRouting() == LinkRouting.BY_CLIENT_ID;
         return isRangeFree(firstPort) && (!sharesAddress || isRangeFree(portBehindLinks(nodeId, firstPort)));
     }
@@ -203,14 +188,10 @@ public final class NodePorts {
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(loopback(port));
+            socket.bind(new InetSocketAddress("127.0.0.1", port));
             return true;
         } catch (IOException inUse) {
             return false;
         }
-    }
-
-    private static InetSocketAddress loopback(int port) throws UnknownHostException {
-        return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
     }
 }

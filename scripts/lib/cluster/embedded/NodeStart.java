@@ -73,10 +73,8 @@ final class NodeStart {
     }
 
     private void warnIfMemoryIsShort(int count) {
-        LocalMachine.availableMemoryMb().ifPresent(free -> warnIfMemoryIsShort(free, count * NODE_MB, count));
-    }
-
-    private void warnIfMemoryIsShort(long free, long wanted, int count) {
+        long free = LocalMachine.availableMemoryMb().orElse(Long.MAX_VALUE);
+        long wanted = count * NODE_MB;
         if (free < wanted) {
             common.say(
                     "Only %d MB of memory is available, but %d %s about %d MB. If a node crashes, close other programs"

@@ -4,6 +4,7 @@ import java.time.*;
 import java.util.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.server.common.*;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.events.FaultEvent;
@@ -44,7 +45,7 @@ final class VersionUpgrade {
         LocalNode upgraded = cluster.node(node.id);
         new NodeStart(settings, common, List.of(upgraded)).run(List.of(upgraded), LIMIT);
         common.emit(new RestoredEvent(node.id, node.name, null, started));
-        print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
+        common.print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
     }
 
     private void requireAllRunning() {
@@ -63,11 +64,9 @@ final class VersionUpgrade {
         node.noteFault("stop");
         Instant at = Instant.now();
         process.destroy();
-        while (LocalProcess.isAlive(process)) { // onExit() waits for a zombie, which nobody may reap
-            if (Instant.now().isAfter(at.plus(LIMIT))) {
-                throw new Cli.Exit(Cli.MISSED, node.name + " (pid " + process.pid() + ") didn't shut down in time.");
-            }
-            Thread.sleep(20);
+        // onExit() would wait for a zombie, which may never be reaped.
+        if (!Await.within(LIMIT, () -> !LocalProcess.isAlive(process))) {
+            throw new Cli.Exit(Cli.MISSED, node.name + " (pid " + process.pid() + ") didn't shut down in time.");
         }
         return at;
     }
@@ -90,11 +89,11 @@ final class VersionUpgrade {
                 }
             }
             if (updates.isEmpty()) {
-                print("All feature levels already match Kafka " + BrokerJars.OWN + ".");
+                common.print("All feature levels already match Kafka " + BrokerJars.OWN + ".");
                 return;
             }
             admin.updateFeatures(updates, new UpdateFeaturesOptions()).all().get();
-            changes.forEach(this::print);
+            changes.forEach(common::print);
         }
     }
 
@@ -106,9 +105,5 @@ final class VersionUpgrade {
         }
         levels.remove(KRaftVersion.FEATURE_NAME); // it is chosen with the quorum
         return levels;
-    }
-
-    private void print(String line) {
-        common.print(line);
     }
 }

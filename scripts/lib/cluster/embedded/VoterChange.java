@@ -34,8 +34,8 @@ final class VoterChange {
         }
     }
 
-    /** Starts one more dedicated controller, and makes it a voter. Returns its id. */
-    int add() throws Exception {
+    /** Starts one more dedicated controller, and makes it a voter. */
+    void add() throws Exception {
         int id = NodeSpec.CONTROLLERS + 1;
         Set<Integer> taken =
                 new HashSet<>(cluster.nodes().stream().map(node -> node.id).toList());
@@ -47,7 +47,6 @@ final class VoterChange {
             cluster.reshape(cluster.shape().with(new NodeSpec(id, NodeSpec.Role.CONTROLLER, port, "", "", kafka)));
             join(admin, id);
         }
-        return id;
     }
 
     /** Removes a voter. A dedicated controller ends, and its data is deleted; a combined node stays as a broker. */
@@ -196,8 +195,7 @@ final class VoterChange {
 
     /** Starts a node that has no data, waits until it has caught up as an observer, and makes it a voter. */
     private void join(Admin admin, int id) throws Exception {
-        LocalNode node =
-                cluster.nodes().stream().filter(n -> n.id == id).findFirst().orElseThrow();
+        LocalNode node = cluster.node(id);
         NodePorts.requireFree(List.of(node.spec), NodePorts.KEEP_DATA_ADVICE);
         NodePorts.requireFreeBehindLinks(cluster, List.of(node.spec), NodePorts.KEEP_DATA_ADVICE);
         cluster.links().addNewNodes(cluster.shape(), common);

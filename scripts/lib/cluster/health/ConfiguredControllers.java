@@ -5,11 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Endpoint;
@@ -49,27 +45,19 @@ final class ConfiguredControllers {
 
     /** Reads the controller addresses from the first broker that responds. */
     private Optional<String> fetchAddresses() throws InterruptedException {
+        int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS);
         try {
-            for (Node broker : ClusterNodes.brokers(admin, connection.timeoutForAttemptsMs(ATTEMPTS))) {
+            for (Node broker : ClusterNodes.brokers(admin, timeoutMs)) {
                 if (responds(broker)) {
-                    return fetchAddressesFrom(broker);
+                    var settings = ClusterNodes.settings(admin, broker.id(), timeoutMs);
+                    return Optional.ofNullable(settings.get(BOOTSTRAP_SERVERS_CONFIG))
+                            .filter(value -> !value.isBlank());
                 }
             }
         } catch (ExecutionException e) {
             // The configuration is unavailable, so the voters remain unknown.
         }
         return Optional.empty();
-    }
-
-    private Optional<String> fetchAddressesFrom(Node broker) throws ExecutionException, InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
-        var options = new DescribeConfigsOptions().timeoutMs(connection.timeoutForAttemptsMs(ATTEMPTS));
-        Config config =
-                admin.describeConfigs(List.of(resource), options).all().get().get(resource);
-
-        return Optional.ofNullable(config.get(BOOTSTRAP_SERVERS_CONFIG))
-                .map(ConfigEntry::value)
-                .filter(value -> !value.isBlank());
     }
 
     /** This doesn't authenticate, because the controllers may not accept the credentials for the brokers. */

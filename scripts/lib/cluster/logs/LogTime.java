@@ -225,11 +225,6 @@ final class LogTime {
         return requiresMonthFirst ? monthFirstClock : dayFirstClock;
     }
 
-    /** Returns the time of the line that was read last, assuming that the log lists its oldest line first. */
-    Instant currentTime() {
-        return bestClock().current().ifOldestFirst();
-    }
-
     /** Returns all possible times of the line that was read last, or null if no line has had a timestamp yet. */
     Moment currentMoment() {
         if (!hasTimestamps()) {

@@ -32,12 +32,6 @@ final class ForwardedConnection implements Runnable {
 
     /** @param delayedConnections this connection stays in that collection for as long as it delays a request */
     ForwardedConnection(
-            SocketChannel caller, LinkState link, Selector selector, Collection<ForwardedConnection> delayedConnections)
-            throws IOException {
-        this(caller, link, selector, delayedConnections, Tap.NONE);
-    }
-
-    ForwardedConnection(
             SocketChannel caller,
             LinkState link,
             Selector selector,

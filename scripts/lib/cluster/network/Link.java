@@ -1,7 +1,9 @@
 package scripts.lib.cluster.network;
 
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +35,18 @@ public record Link(int from, int to) implements Comparable<Link> {
                 .filter(link -> link.from < link.to || !links.contains(link.reversed()))
                 .map(link -> links.contains(link.reversed()) ? link.from + "-" + link.to : link.toString())
                 .collect(Collectors.joining(", "));
+    }
+
+    /** Returns the links in both directions between a node and each of its peers. */
+    public static Set<Link> between(int node, Collection<Integer> peers) {
+        Set<Link> links = new TreeSet<>();
+        for (int peer : peers) {
+            if (peer != node) {
+                links.add(new Link(node, peer));
+                links.add(new Link(peer, node));
+            }
+        }
+        return links;
     }
 
     public Link reversed() {

@@ -130,7 +130,7 @@ final class LinkListener implements Runnable {
     }
 
     private void forward(SocketChannel caller, LinkState link, ByteBuffer consumedBytes) throws IOException {
-        ForwardedConnection connection = new ForwardedConnection(caller, link, selector, delayedConnections);
+        var connection = new ForwardedConnection(caller, link, selector, delayedConnections, Tap.NONE);
         connections.add(connection);
         connection.connect(nodeAddress, consumedBytes);
     }

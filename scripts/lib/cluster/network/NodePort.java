@@ -88,12 +88,8 @@ final class NodePort implements Runnable {
     }
 
     private void closeProbe() {
-        try {
-            if (probe != null) {
-                probe.close();
-            }
-        } catch (IOException ignored) {
-            // The channel is closed even if close() fails.
+        if (probe != null) {
+            ForwardedConnection.closeQuietly(probe);
         }
         probe = null;
     }

@@ -9,13 +9,13 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.Voters;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {
     static final String GROUPS = "__consumer_offsets";
     static final String TRANSACTIONS = "__transaction_state";
     private static final int MOST_TOPICS = 500;
-    private static final long FOLLOWS_WITHIN_MS = 3_000;
     private static final int ALIVE_WITHIN_MS = 1_000;
 
     /** A broker, and one of a topic's partitions that it leads. */
@@ -87,25 +87,10 @@ final class ProbeMetadata {
         DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(patience);
         QuorumInfo quorum = admin.describeMetadataQuorum(options).quorumInfo().get();
         int voters = quorum.voters().size();
-        long followers = countFollowers(quorum);
-        hasController = quorum.leaderId() >= 0 && followers * 2 > voters;
+        long followers = Voters.followers(quorum).size();
+        hasController = Voters.isFollowed(quorum);
         if (!hasController) throw new LeaderNotAvailableException("no majority follows node " + quorum.leaderId());
         return new ProbeDetail.Quorum(quorum.leaderId(), quorum.leaderEpoch(), followers, voters);
-    }
-
-    private static long countFollowers(QuorumInfo quorum) {
-        long now = quorum.voters().stream()
-                .filter(voter -> voter.replicaId() == quorum.leaderId())
-                .map(ProbeMetadata::lastFetch)
-                .findFirst()
-                .orElse(-1L);
-        return quorum.voters().stream()
-                .filter(voter -> voter.replicaId() == quorum.leaderId() || now - lastFetch(voter) <= FOLLOWS_WITHIN_MS)
-                .count();
-    }
-
-    private static long lastFetch(QuorumInfo.ReplicaState voter) {
-        return voter.lastFetchTimestamp().orElse(-1);
     }
 
     // ---- Topics ----

@@ -1,15 +1,17 @@
 package scripts.lib.cluster.runtime;
 
+import static org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
@@ -29,39 +31,29 @@ public final class BrokerSettings {
     /** Returns the values by name, in alphabetical order. If the brokers disagree, all their values are listed. */
     public static Map<String, String> nonDefault(Admin admin, Collection<Integer> brokerIds)
             throws ExecutionException, InterruptedException {
-        List<ConfigResource> brokers = brokerIds.stream()
-                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
-                .toList();
-        Collection<Config> configs = admin.describeConfigs(brokers, new DescribeConfigsOptions().includeSynonyms(true))
-                .all()
-                .get()
-                .values();
-        List<ConfigEntry> entries =
-                configs.stream().flatMap(config -> config.entries().stream()).toList();
-
-        Map<String, String> settings = new TreeMap<>();
-        for (ConfigEntry entry : entries) {
-            if (differsFromDefault(entry)
-                    && !DEPLOYMENT_SETTING.matcher(entry.name()).matches()) {
-                settings.computeIfAbsent(entry.name(), name -> distinctValues(name, entries));
-            }
-        }
-        return settings;
+        return select(admin, ConfigResource.Type.BROKER, brokerIds, BrokerSettings::isTuned);
     }
 
     /** Returns the settings that any of these topics overrides, in the same form as {@link #nonDefault}. */
     public static Map<String, String> topicOverrides(Admin admin, Collection<String> topics)
             throws ExecutionException, InterruptedException {
-        List<ConfigResource> resources = topics.stream()
-                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+        return select(admin, ConfigResource.Type.TOPIC, topics, entry -> entry.source() == DYNAMIC_TOPIC_CONFIG);
+    }
+
+    private static Map<String, String> select(
+            Admin admin, ConfigResource.Type type, Collection<?> names, Predicate<ConfigEntry> isSelected)
+            throws ExecutionException, InterruptedException {
+        List<ConfigResource> resources = names.stream()
+                .map(name -> new ConfigResource(type, name.toString()))
                 .toList();
-        List<ConfigEntry> entries = admin.describeConfigs(resources).all().get().values().stream()
+        var options = new DescribeConfigsOptions().includeSynonyms(true);
+        List<ConfigEntry> entries = admin.describeConfigs(resources, options).all().get().values().stream()
                 .flatMap(config -> config.entries().stream())
                 .toList();
 
         Map<String, String> settings = new TreeMap<>();
         for (ConfigEntry entry : entries) {
-            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+            if (isSelected.test(entry)) {
                 settings.computeIfAbsent(entry.name(), name -> distinctValues(name, entries));
             }
         }
@@ -78,8 +70,8 @@ public final class BrokerSettings {
     }
 
     /** A configuration file may merely repeat a default. */
-    private static boolean differsFromDefault(ConfigEntry entry) {
-        if (entry.isDefault()) {
+    private static boolean isTuned(ConfigEntry entry) {
+        if (entry.isDefault() || DEPLOYMENT_SETTING.matcher(entry.name()).matches()) {
             return false;
         }
         return entry.synonyms().stream()

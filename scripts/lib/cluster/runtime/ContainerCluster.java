@@ -246,27 +246,17 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     @Override
-    protected void endAndDelete() throws Exception {
-        if (containersMade && newData) {
-            unpause();
+    protected void stop(boolean isFailed) throws Exception {
+        unpause();
+        if (containersMade && newData && !isFailed) {
             compose("down", "-v", "-t", "0");
         } else {
-            endContainers();
+            // The last nodes have no quorum for a controlled shutdown.
+            compose(containersMade ? "down" : "stop", "-t", "5");
         }
-    }
 
-    @Override
-    protected void endAndKeep() throws Exception {
-        endContainers();
-        common.say("%s", words.text("containers.kept"));
-    }
-
-    private void endContainers() throws Exception {
-        unpause();
-        if (containersMade) {
-            compose("down", "-t", "5"); // the last nodes have no quorum for a controlled shutdown
-        } else {
-            compose("stop", "-t", "5");
+        if (isFailed) {
+            common.say("%s", words.text("containers.kept"));
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.*;
 import java.util.function.Consumer;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterAction;
@@ -105,11 +104,7 @@ public abstract class ExperimentCluster {
     /** Ends what this started, or says how to, and deletes the data that this made if no failure may be in it. */
     public void end(boolean isFailed) throws Exception {
         try {
-            if (isFailed) {
-                endAndKeep();
-            } else {
-                endAndDelete();
-            }
+            stop(isFailed);
         } catch (Exception e) {
             nameEnd();
             throw e;
@@ -121,11 +116,8 @@ public abstract class ExperimentCluster {
         common.say("%s", words.text("ended.running", endCommand()));
     }
 
-    /** Ends what this started, and deletes the data that this made. */
-    protected abstract void endAndDelete() throws Exception;
-
-    /** Ends what this started, and keeps all data. */
-    protected abstract void endAndKeep() throws Exception;
+    /** Ends what this started. After a failure, it keeps all data. */
+    protected void stop(boolean isFailed) throws Exception {}
 
     public boolean isFound() {
         return found;
@@ -168,7 +160,7 @@ public abstract class ExperimentCluster {
 
     /** A cluster that was already running may list a retired broker, which the experiment must not use. */
     private static Set<Integer> unfencedBrokers(Admin admin) throws ExecutionException, InterruptedException {
-        return ids(admin.describeCluster().nodes().get());
+        return new TreeSet<>(ClusterNodes.ids(admin.describeCluster().nodes().get()));
     }
 
     /** Returns the brokers of a cluster that the experiment has started itself. */
@@ -179,11 +171,7 @@ public abstract class ExperimentCluster {
     /** Right after the start, the broker that responds may not know yet that the others have been unfenced. */
     static Set<Integer> registeredBrokers(Admin admin, Duration timeout)
             throws ExecutionException, InterruptedException {
-        return ids(ClusterNodes.brokers(admin, (int) timeout.toMillis()));
-    }
-
-    private static Set<Integer> ids(Collection<Node> nodes) {
-        return nodes.stream().map(Node::id).collect(Collectors.toCollection(TreeSet::new));
+        return new TreeSet<>(ClusterNodes.ids(ClusterNodes.brokers(admin, (int) timeout.toMillis())));
     }
 
     /** Returns where the nodes' disks are, if this process can read them. */

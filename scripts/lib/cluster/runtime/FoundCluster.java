@@ -66,10 +66,4 @@ public final class FoundCluster extends ExperimentCluster {
     public Optional<Path> dataDir() {
         return Optional.of(settings.dataDir()).filter(any -> settings.runtime() == KillNode.RuntimeKind.EMBEDDED);
     }
-
-    @Override
-    protected void endAndDelete() {}
-
-    @Override
-    protected void endAndKeep() {}
 }

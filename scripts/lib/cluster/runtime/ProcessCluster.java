@@ -315,24 +315,17 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     @Override
-    protected void endAndDelete() throws Exception {
+    protected void stop(boolean isFailed) throws Exception {
+        boolean deletesData = newData && !isFailed;
         releasePorts();
-        cluster.down(newData);
+        cluster.down(deletesData);
         up = false;
-        if (newData) {
+        if (deletesData) {
             cluster.deleteData();
             data().keep();
         } else {
             sayKept();
         }
-    }
-
-    @Override
-    protected void endAndKeep() throws Exception {
-        releasePorts();
-        cluster.down(false);
-        up = false;
-        sayKept();
     }
 
     private void sayKept() throws IOException {

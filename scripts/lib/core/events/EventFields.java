@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import scripts.lib.core.cli.EventRecords;
 
 /** The fields of an event, in the order in which they are written. */
@@ -51,12 +52,8 @@ public final class EventFields {
 
     /** Returns names and values in turn, which is what {@code emit} takes. */
     public Object[] toArray() {
-        Object[] pairs = new Object[2 * values.size()];
-        int i = 0;
-        for (Map.Entry<String, Object> field : values.entrySet()) {
-            pairs[i++] = field.getKey();
-            pairs[i++] = field.getValue();
-        }
-        return pairs;
+        return values.entrySet().stream()
+                .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
+                .toArray();
     }
 }

@@ -2,17 +2,15 @@
 
 package scripts.lib.core.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
+import scripts.lib.core.util.JsonText;
 
 /**
  * Reads an event stream: a JSON object a line. A line that is damaged, or that who takes the events refuses with an
@@ -92,10 +90,7 @@ public final class EventReader {
 
     private boolean isUtf8(int start, int end) {
         try {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(buffer, start, end - start))
-                    .chars()
-                    .noneMatch(c -> c == 0);
+            return !JsonText.fromUtf8(Arrays.copyOfRange(buffer, start, end)).contains("\0");
         } catch (CharacterCodingException e) {
             return false;
         }

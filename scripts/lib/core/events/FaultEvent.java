@@ -14,24 +14,4 @@ public record FaultEvent(int node, String name, String mode, String runtime, Ins
     public FaultEvent(int node, String name, String mode, String runtime, Instant at) {
         this(node, name, mode, runtime, at, null, null);
     }
-
-    /**
-     * Reads an event from any release. Uses {@code ts} if {@code at} is missing.
-     *
-     * @throws IllegalArgumentException if the node or the time is missing or malformed
-     */
-    public static FaultEvent from(Event event) {
-        return new FaultEvent(
-                event.id("node"),
-                event.text("name", null),
-                event.text("mode", null),
-                event.text("runtime", null),
-                Event.instant(event.at()),
-                event.optionalLong("burstMs"),
-                event.optionalLong("everyMs"));
-    }
-
-    public long atMicros() {
-        return Event.micros(at);
-    }
 }

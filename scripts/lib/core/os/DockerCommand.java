@@ -13,18 +13,7 @@ import scripts.lib.core.cli.OperatingSystem;
  * or compose would stop in the middle of a clean-up.
  */
 public final class DockerCommand {
-    private final List<String> command;
-    private final ProcessBuilder builder;
-
-    private DockerCommand(Map<String, String> environment, List<String> command) {
-        this.command = command;
-        List<String> detached = new ArrayList<>(LocalProcess.detached());
-        detached.addAll(command);
-        builder = new ProcessBuilder(detached).redirectInput(OperatingSystem.NULL_DEVICE);
-        // The user's own project, profile or cluster id would make it another cluster than the one looked for.
-        builder.environment().keySet().removeIf(k -> k.startsWith("COMPOSE_") || k.equals("CLUSTER_ID"));
-        builder.environment().putAll(environment);
-    }
+    private DockerCommand() {}
 
     /**
      * Returns what it printed on stdout. Throws an Exit when it fails, and an IOException when there is no such
@@ -32,18 +21,22 @@ public final class DockerCommand {
      */
     public static String run(Map<String, String> environment, List<String> command)
             throws IOException, InterruptedException {
-        return new DockerCommand(environment, command).run();
-    }
+        List<String> detached = new ArrayList<>(LocalProcess.detached());
+        detached.addAll(command);
+        ProcessBuilder builder = new ProcessBuilder(detached).redirectInput(OperatingSystem.NULL_DEVICE);
+        // The user's own project, profile or cluster id would make it another cluster than the one looked for.
+        builder.environment().keySet().removeIf(k -> k.startsWith("COMPOSE_") || k.equals("CLUSTER_ID"));
+        builder.environment().putAll(environment);
 
-    private String run() throws IOException, InterruptedException {
+        String quoted = "'" + String.join(" ", command) + "'";
         File output = File.createTempFile("kraft-lab", ".out");
         File errors = File.createTempFile("kraft-lab", ".err");
         try {
             builder.redirectOutput(output).redirectError(errors);
-            int code = await(builder.start());
+            int code = await(builder.start(), quoted);
             if (code != 0) {
                 String last = lastLine(Files.readString(errors.toPath()));
-                throw new Cli.Exit(1, quoted() + " failed with exit code " + code + ": " + last + ".");
+                throw new Cli.Exit(1, quoted + " failed with exit code " + code + ": " + last + ".");
             }
             return Files.readString(output.toPath());
         } finally {
@@ -52,19 +45,15 @@ public final class DockerCommand {
         }
     }
 
-    private int await(Process process) throws InterruptedException {
+    private static int await(Process process, String quoted) throws InterruptedException {
         try {
             if (!process.waitFor(10, TimeUnit.MINUTES)) {
-                throw new Cli.Exit(Cli.MISSED, quoted() + " didn't finish within 10 minutes.");
+                throw new Cli.Exit(Cli.MISSED, quoted + " didn't finish within 10 minutes.");
             }
             return process.exitValue();
         } finally {
             end(process);
         }
-    }
-
-    private String quoted() {
-        return "'" + String.join(" ", command) + "'";
     }
 
     private static String lastLine(String text) {
@@ -80,15 +69,7 @@ public final class DockerCommand {
                         OperatingSystem.descendants(process.toHandle()).stream(), Stream.of(process.toHandle()))
                 .toList();
         all.forEach(ProcessHandle::destroy);
-        long deadline = System.nanoTime() + 4_000_000_000L;
-        while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() < deadline) {
-            try {
-                Thread.sleep(20);
-            } catch (InterruptedException again) {
-                interrupted = true;
-            }
-        }
-        all.forEach(ProcessHandle::destroyForcibly);
+        interrupted |= LocalProcess.awaitEnd(all);
         if (interrupted) Thread.currentThread().interrupt();
     }
 }

@@ -42,13 +42,9 @@ public final class DumpSignals {
 
     /** With -Xrs, a JVM would die of SIGQUIT, and could leave a core file. */
     private static boolean catchesQuit(ProcessHandle process) {
-        try {
-            return CATCHES_QUIT
-                    .matcher(Files.readString(Path.of("/proc", String.valueOf(process.pid()), "status")))
-                    .find();
-        } catch (IOException exited) {
-            return false;
-        }
+        return CATCHES_QUIT
+                .matcher(LocalProcess.readProcFile(process, "status"))
+                .find();
     }
 
     /** A core file would contain the application's secrets. Returns false unless Linux is sure not to write one. */

@@ -1,5 +1,6 @@
 package scripts.lib.core.os;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -87,6 +89,15 @@ public final class LocalProcess {
         }
     }
 
+    /** The result is empty if the process has exited or belongs to another user, or if the system has no /proc. */
+    static String readProcFile(ProcessHandle process, String name) {
+        try {
+            return Files.readString(Path.of("/proc", String.valueOf(process.pid()), name), ISO_8859_1);
+        } catch (IOException unavailable) {
+            return "";
+        }
+    }
+
     /** Reads the fields of /proc/PID/stat from the third on: the second may contain any character. */
     private static String[] stat(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
@@ -107,9 +118,13 @@ public final class LocalProcess {
 
     /** Returns the living JVMs with a mark of ours: a word of this beginning that ends with the path of a file here. */
     public static Stream<ProcessHandle> jvmsWith(String mark) {
+        return jvmsWith(mark, path -> true);
+    }
+
+    public static Stream<ProcessHandle> jvmsWith(String mark, Predicate<Path> isWanted) {
         return ProcessHandle.allProcesses()
                 .filter(p -> p.info().command().orElse("").endsWith("java"))
-                .filter(p -> markedPath(p, mark).isPresent())
+                .filter(p -> markedPath(p, mark).filter(isWanted).isPresent())
                 .filter(LocalProcess::isAlive);
     }
 
@@ -147,6 +162,14 @@ public final class LocalProcess {
                 .filter(a -> a.startsWith(beginning))
                 .map(a -> a.substring(beginning.length()))
                 .findFirst();
+    }
+
+    /** Sends SIGKILL, and waits for their end even if this thread is interrupted. */
+    public static void kill(Collection<ProcessHandle> processes) {
+        processes.forEach(ProcessHandle::destroyForcibly);
+        if (awaitEnd(processes)) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Resumes the processes if they are paused, and sends SIGTERM. On Windows, this kills them. */

@@ -66,10 +66,7 @@ public final class PortOwner {
 
     /** Finds a node of the lab without ss and lsof, which a small container may lack. */
     private static Optional<ProcessHandle> findNode(int port) {
-        return LocalProcess.jvmsWith(LocalProcess.NODE)
-                .filter(jvm -> LocalProcess.markedPath(jvm, LocalProcess.NODE)
-                        .filter(directory -> hasPort(directory, port))
-                        .isPresent())
+        return LocalProcess.jvmsWith(LocalProcess.NODE, directory -> hasPort(directory, port))
                 .findFirst();
     }
 

@@ -1,9 +1,6 @@
 package scripts.lib.core.os;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -88,13 +85,7 @@ public final class ProcessTree implements Program {
     }
 
     private static boolean hasVariable(ProcessHandle process, String name, String value) {
-        try {
-            return Files.readString(Path.of("/proc", String.valueOf(process.pid()), "environ"), ISO_8859_1)
-                    .contains(name + "=" + value);
-        } catch (IOException e) {
-            // The process has exited, it belongs to another user, or the system has no /proc.
-            return false;
-        }
+        return LocalProcess.readProcFile(process, "environ").contains(name + "=" + value);
     }
 
     /** An orphan that has exited stays visible until init reaps it, but it no longer has a command. */

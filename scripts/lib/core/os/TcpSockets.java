@@ -173,11 +173,6 @@ public final class TcpSockets {
 
     /** The JDK cuts a command line short, and a broker's main class comes after a long class path. */
     private static String commandLineOf(ProcessHandle process) {
-        try {
-            return Files.readString(Path.of("/proc", String.valueOf(process.pid()), "cmdline"), ISO_8859_1)
-                    .replace('\0', ' ');
-        } catch (IOException exited) {
-            return "";
-        }
+        return LocalProcess.readProcFile(process, "cmdline").replace('\0', ' ');
     }
 }

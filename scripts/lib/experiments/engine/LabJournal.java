@@ -279,9 +279,9 @@ public class LabJournal implements Closeable {
         }
     }
 
-    /** Returns the latencies of the acknowledgements since the previous call. */
-    synchronized LabLatencies takeLatencies() {
-        LabLatencies taken = new LabLatencies(latenciesMicros);
+    /** Returns the latencies of the acknowledgements since the previous call, in microseconds. */
+    synchronized List<Long> takeLatencies() {
+        List<Long> taken = latenciesMicros;
         latenciesMicros = new ArrayList<>();
         return taken;
     }

@@ -16,7 +16,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.node.Faults;
-import scripts.lib.faults.node.LinkFaultInjector;
 
 /** Resolves a scenario's targets to nodes and links, and keeps the names that the scenario has given to nodes. */
 final class ScenarioNodes {
@@ -72,7 +71,7 @@ final class ScenarioNodes {
             default -> List.of(ids(target.peer()).get(0));
         };
 
-        Set<Link> links = LinkFaultInjector.between(node, peers);
+        Set<Link> links = Link.between(node, peers);
         if (target.isOneWay()) {
             links.removeIf(link -> link.from() != node);
         }

@@ -5,16 +5,19 @@ import java.util.Collections;
 import java.util.List;
 import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.core.util.Spread;
 
 /** Compares the acknowledgement latencies and the ISRs during a slowdown with those before it. */
 final class Slowdowns {
+    private static final int BASELINE_SAMPLES = 100;
+
     private final LabJournal journal;
     private final ClusterWatch watch;
     private final List<Integer> inSyncSamples = new ArrayList<>();
-    private LabLatencies beforeSlowNode;
+    private List<Long> beforeSlowNode;
 
     /** The latencies from before the first link was delayed. It is null while no link is delayed. */
-    private LabLatencies beforeSlowLinks;
+    private List<Long> beforeSlowLinks;
 
     Slowdowns(Rig rig) {
         journal = rig.journal();
@@ -22,7 +25,7 @@ final class Slowdowns {
     }
 
     void begin() {
-        beforeSlowNode = journal.takeLatencies().latest();
+        beforeSlowNode = takeBaseline();
         inSyncSamples.clear();
     }
 
@@ -49,7 +52,7 @@ final class Slowdowns {
 
     void beginOnLinks() {
         if (beforeSlowLinks == null) {
-            beforeSlowLinks = journal.takeLatencies().latest();
+            beforeSlowLinks = takeBaseline();
         }
     }
 
@@ -60,10 +63,18 @@ final class Slowdowns {
         }
     }
 
-    private void reportLatencies(LabLatencies before) {
-        journal.say(
-                "slow.latency",
-                before.describe(journal.words),
-                journal.takeLatencies().describe(journal.words));
+    private List<Long> takeBaseline() {
+        List<Long> micros = journal.takeLatencies();
+        return micros.subList(Math.max(0, micros.size() - BASELINE_SAMPLES), micros.size());
+    }
+
+    private void reportLatencies(List<Long> before) {
+        journal.say("slow.latency", describe(before), describe(journal.takeLatencies()));
+    }
+
+    private String describe(List<Long> micros) {
+        return Spread.of(micros.stream().mapToDouble(Long::doubleValue))
+                .map(spread -> journal.text("slow.spread", spread.median() / 1e3, spread.max() / 1e3, spread.count()))
+                .orElseGet(() -> journal.text("slow.none"));
     }
 }

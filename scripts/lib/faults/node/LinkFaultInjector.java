@@ -1,11 +1,10 @@
 package scripts.lib.faults.node;
 
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.ClusterLinks;
@@ -17,8 +16,8 @@ import scripts.lib.core.cli.Cli;
 /** Cuts, delays and heals the links between the nodes of an experiment's cluster, and tracks the faulted links. */
 public final class LinkFaultInjector {
     private final ExperimentCluster cluster;
-    private final Set<Link> cutLinks = Collections.synchronizedSet(new TreeSet<>());
-    private final Set<Link> slowLinks = Collections.synchronizedSet(new TreeSet<>());
+    private final Set<Link> cutLinks = new ConcurrentSkipListSet<>();
+    private final Set<Link> slowLinks = new ConcurrentSkipListSet<>();
 
     LinkFaultInjector(ExperimentCluster cluster) {
         this.cluster = cluster;
@@ -56,9 +55,8 @@ public final class LinkFaultInjector {
 
     /** Returns the links that are cut or slow. */
     public Set<Link> faultedLinks() {
-        // Unlike iteration, toArray() holds the lock of a synchronized set.
-        Set<Link> links = new TreeSet<>(List.of(cutLinks.toArray(Link[]::new)));
-        links.addAll(List.of(slowLinks.toArray(Link[]::new)));
+        Set<Link> links = new TreeSet<>(cutLinks);
+        links.addAll(slowLinks);
         return links;
     }
 
@@ -66,19 +64,7 @@ public final class LinkFaultInjector {
     Set<Integer> isolatedNodes() {
         List<Integer> nodes = cluster.roles().nodes();
         return nodes.stream()
-                .filter(node -> nodes.size() > 1 && cutLinks.containsAll(between(node, nodes)))
+                .filter(node -> nodes.size() > 1 && cutLinks.containsAll(Link.between(node, nodes)))
                 .collect(Collectors.toSet());
-    }
-
-    /** Returns the links in both directions between a node and each of its peers. */
-    public static Set<Link> between(int node, Collection<Integer> peers) {
-        Set<Link> links = new TreeSet<>();
-        for (int peer : peers) {
-            if (peer != node) {
-                links.add(new Link(node, peer));
-                links.add(new Link(peer, node));
-            }
-        }
-        return links;
     }
 }

@@ -4,14 +4,10 @@ import java.io.*;
 import java.nio.file.*;
 import java.time.Instant;
 import java.util.*;
-import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.LocalNode;
 
 /** A node that loses its power, and what its disk does not have yet. */
 final class DyingNode {
-    /** KRaft flushes it before it acknowledges. */
-    private static final String METADATA = "__cluster_metadata-0";
-
     private final LocalNode node;
     private final Map<String, FlushPolicy> policies;
 
@@ -21,28 +17,18 @@ final class DyingNode {
         this.policies = policies;
     }
 
-    /** Returns the ends of its partitions' logs that are lost. */
+    /** Returns the ends of its partitions' logs that are lost. KRaft always flushes the metadata log. */
     List<DiskCut.End> unflushed(Instant death, Unsynced unsynced, boolean torn) throws IOException {
         Map<String, Long> recoveryPoints = recoveryPoints();
         List<DiskCut.End> ends = new ArrayList<>();
-        for (Path folder : partitions()) {
-            String partition = folder.getFileName().toString();
+        for (String partition : node.partitions()) {
+            Path folder = node.data.resolve(partition);
             String topic = partition.substring(0, partition.lastIndexOf('-'));
             FlushPolicy policy = policies.getOrDefault(topic, FlushPolicy.NONE).on(node);
             var known = new UnsyncedLog.Death(death, recoveryPoints.getOrDefault(partition, 0L), policy);
             new UnsyncedLog(folder).lost(known, unsynced, torn).ifPresent(ends::add);
         }
         return ends;
-    }
-
-    private List<Path> partitions() throws IOException {
-        try (Stream<Path> folders = Files.list(node.data)) {
-            return folders.filter(Files::isDirectory)
-                    .filter(folder -> folder.getFileName().toString().matches(".+-\\d+"))
-                    .filter(folder -> !folder.endsWith(METADATA))
-                    .sorted()
-                    .toList();
-        }
     }
 
     /** Reads up to which offset the node knew each log to be flushed: a line is topic, partition and offset. */

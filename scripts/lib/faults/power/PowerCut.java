@@ -201,7 +201,7 @@ public final class PowerCut {
         String name = fault.node().name();
         common.emit(
                 "power-cut", "node", fault.node().id(), "name", name, "partitions", ends.size(), "records", records);
-        print(describe(name + " lost ", ends));
+        common.print(describe(name + " lost ", ends));
         return new Loss(fault, ends.size(), records);
     }
 
@@ -212,10 +212,6 @@ public final class PowerCut {
                 + (records == 1 ? " unflushed record in " : " unflushed records in ")
                 + ends.size()
                 + (ends.size() == 1 ? " partition." : " partitions.");
-    }
-
-    private void print(String line) {
-        common.print(line);
     }
 
     // ---- Undoing it ----
@@ -234,7 +230,7 @@ public final class PowerCut {
                     cut.undo();
                     common.emit("power-cut-undone", "node", node.id, "name", node.name);
                 }
-                print(stateOf(node));
+                common.print(stateOf(node));
             }
         }
     }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
-import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.faults.model.PowerFault;
 import scripts.lib.faults.model.ProcessFault;
 
@@ -60,9 +59,8 @@ public final class FaultTimeline {
             // The node has its data back, but it is still down.
             case "power-cut-undone" -> changeState(onNode(event, ProcessFault.KILL.name));
             case "restored" -> {
-                RestoredEvent restored = RestoredEvent.from(event);
-                restorations.add(new NodeTime(restored.node(), restored.atMicros()));
-                statesOf(restored.node()).put(restored.atMicros(), Optional.empty());
+                restorations.add(new NodeTime(event.id("node"), event.at()));
+                statesOf(event.id("node")).put(event.at(), Optional.empty());
             }
             case "link" -> links.add(event);
             case "phase" -> {

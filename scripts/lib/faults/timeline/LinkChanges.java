@@ -139,10 +139,7 @@ final class LinkChanges {
         }
 
         for (int node : nodes) {
-            boolean isIsolated = nodes.stream()
-                    .filter(other -> other != node)
-                    .allMatch(other -> cutLinks.containsAll(List.of(new Link(node, other), new Link(other, node))));
-            if (isIsolated) {
+            if (cutLinks.containsAll(Link.between(node, nodes))) {
                 isolated.add(node);
             }
         }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.embedded.LinkEvents;
+import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRouting;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.EventRecords;
 import scripts.lib.core.events.LinkEvent;
-import scripts.lib.faults.node.LinkFaultInjector;
 import support.PlantedRun;
 
 /** Tests that the report draws the isolation of a node as one fault. */
@@ -22,7 +22,7 @@ class IsolationReportTest {
         PlantedRun planted = new PlantedRun().boot("fast", "all", 0).writes(10);
         LinkRules healthy = LinkRules.withoutFaults(
                 LinkRouting.BY_ADDRESS, new TreeMap<>(Map.of(1, List.of(1001), 2, List.of(1002), 3, List.of(1003))));
-        LinkRules isolated = healthy.cut(LinkFaultInjector.between(2, List.of(1, 2, 3)));
+        LinkRules isolated = healthy.cut(Link.between(2, List.of(1, 2, 3)));
 
         double writtenAt = 12;
         for (LinkEvent event : LinkEvents.ofChange(healthy, isolated, Instant.parse(planted.ts(12)))) {

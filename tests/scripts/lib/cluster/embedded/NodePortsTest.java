@@ -105,7 +105,7 @@ class NodePortsTest {
             int base =
                     NodePorts.chooseAlternativeBase(requested.nodes(), common).orElseThrow();
 
-            assertEquals(NodePorts.findFreeBase(), base);
+            assertEquals(findFreeBase(), base);
             assertTrue(
                     stderr.toString().endsWith(". The new cluster will use ports starting at " + base + " instead.\n"),
                     "" + stderr);
@@ -114,11 +114,11 @@ class NodePortsTest {
 
     @Test
     void portConflictNamesThePortAndSuggestsAFreePortBase() throws Exception {
-        int freeBase = NodePorts.findFreeBase();
+        int freeBase = findFreeBase();
 
         try (ServerSocket blocker = new ServerSocket()) {
             blocker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), freeBase + 100));
-            int nextFreeBase = NodePorts.findFreeBase();
+            int nextFreeBase = findFreeBase();
             assertNotEquals(freeBase, nextFreeBase);
 
             ClusterShape requested = options("--port-base", "" + freeBase).make();
@@ -140,7 +140,7 @@ class NodePortsTest {
     @Test
     void stoppedClusterKeepsItsDataIfItsPortsAreInUse() throws Exception {
         HomeTest.plant(dataDir);
-        int freeBase = NodePorts.findFreeBase();
+        int freeBase = findFreeBase();
         new LocalCluster(dataDir).reshape(options("--port-base", "" + freeBase).make());
 
         try (ServerSocket blocker = new ServerSocket()) {
@@ -171,14 +171,18 @@ class NodePortsTest {
     /** Nodes take seconds to bind their ports. Without a claim, the ports would look free during that time. */
     @Test
     void claimReservesThePortBaseUntilItIsClosed() throws Exception {
-        int freeBase = NodePorts.findFreeBase();
+        int freeBase = findFreeBase();
 
         try (ServerSocket claim = NodePorts.claim(freeBase).orElseThrow()) {
             assertTrue(claim.isBound());
-            assertNotEquals(freeBase, NodePorts.findFreeBase());
+            assertNotEquals(freeBase, findFreeBase());
             assertEquals(Optional.empty(), NodePorts.claim(freeBase));
         }
 
-        assertEquals(freeBase, NodePorts.findFreeBase());
+        assertEquals(freeBase, findFreeBase());
+    }
+
+    private static int findFreeBase() {
+        return NodePorts.findFreeBaseFor(ClusterShape.before().nodes());
     }
 }

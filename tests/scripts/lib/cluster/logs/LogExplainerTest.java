@@ -319,9 +319,9 @@ class LogExplainerTest {
     void decemberWasBeforeJanuary() {
         LogTime time = new LogTime(LocalDate.of(2027, 1, 2));
         time.read("Dec 31 23:59:59 host kafka[814]: x");
-        assertEquals(Instant.parse("2026-12-31T23:59:59Z"), time.currentTime());
+        assertEquals(Instant.parse("2026-12-31T23:59:59Z"), time.resolve(time.currentMoment()));
         time.read("Jan  1 00:00:01 host kafka[814]: x");
-        assertEquals(Instant.parse("2027-01-01T00:00:01Z"), time.currentTime());
+        assertEquals(Instant.parse("2027-01-01T00:00:01Z"), time.resolve(time.currentMoment()));
     }
 
     @Test

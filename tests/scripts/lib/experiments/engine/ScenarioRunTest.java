@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import scripts.KillNode;
@@ -22,6 +23,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.SnapshotHistory.Onset;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.util.Spread;
 import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
@@ -203,17 +205,11 @@ class ScenarioRunTest {
         protected KillNode.Access access() {
             throw new UnsupportedOperationException("This cluster has no nodes.");
         }
-
-        @Override
-        protected void endAndDelete() {}
-
-        @Override
-        protected void endAndKeep() {}
     }
 
     @Test
     void theMedianOfTwoIsTheirMean() {
-        assertEquals(2.0, LabLatencies.median(List.of(1L, 3L)));
-        assertEquals(3.0, LabLatencies.median(List.of(1L, 3L, 9L)));
+        assertEquals(2.0, Spread.of(DoubleStream.of(1, 3)).orElseThrow().median());
+        assertEquals(3.0, Spread.of(DoubleStream.of(1, 3, 9)).orElseThrow().median());
     }
 }

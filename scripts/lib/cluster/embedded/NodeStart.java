@@ -43,6 +43,8 @@ final class NodeStart {
             awaitUnfenced();
             for (LocalNode node : nodes) node.forgetFault();
             up = true;
+        } catch (Cli.Exit e) {
+            throw FailedLogs.keep(e, settings.cluster());
         } finally {
             if (!up) end();
         }
@@ -71,10 +73,8 @@ final class NodeStart {
     }
 
     private void warnIfMemoryIsShort(int count) {
-        LocalMachine.availableMemoryMb().ifPresent(free -> warnIfMemoryIsShort(free, count * NODE_MB, count));
-    }
-
-    private void warnIfMemoryIsShort(long free, long wanted, int count) {
+        long free = LocalMachine.availableMemoryMb().orElse(Long.MAX_VALUE);
+        long wanted = count * NODE_MB;
         if (free < wanted) {
             common.say(
                     "Only %d MB of memory is available, but %d %s about %d MB. If a node crashes, close other programs"
@@ -143,8 +143,7 @@ final class NodeStart {
 
     private void awaitOpen(LocalNode node, List<LocalNode> alive) throws Exception {
         while (!LocalNode.isOpen(node.port)) {
-            String advice = " Run './jbang cluster logs " + node.name + "' to find out why.";
-            pause(alive, node.name + " didn't open its port", advice);
+            pause(alive, node.name + " didn't open its port", " Its log is in " + node.log + ".");
         }
     }
 

@@ -252,7 +252,7 @@ public class LabJournal implements Closeable {
     /** A value of {@link System#nanoTime}, and a function that describes a number of seconds after it. */
     public record Since(long nanoTime, DoubleFunction<String> phrase) {
         /** Returns what counts until something that is that long ago, and not until now, if it came after this. */
-        Since until(Duration ago) {
+        public Since until(Duration ago) {
             long later = nanoTime + ago.toNanos();
             return later < System.nanoTime() ? new Since(later, phrase) : this;
         }
@@ -279,9 +279,9 @@ public class LabJournal implements Closeable {
         }
     }
 
-    /** Returns the latencies of the acknowledgements since the previous call. */
-    synchronized LabLatencies takeLatencies() {
-        LabLatencies taken = new LabLatencies(latenciesMicros);
+    /** Returns the latencies of the acknowledgements since the previous call, in microseconds. */
+    synchronized List<Long> takeLatencies() {
+        List<Long> taken = latenciesMicros;
         latenciesMicros = new ArrayList<>();
         return taken;
     }

@@ -26,11 +26,14 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
+import scripts.lib.cluster.embedded.FailedLogs;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
@@ -271,13 +274,26 @@ public class Faults {
                         awaitsCluster && control.runtime().nodes().stream().allMatch(node -> ids.contains(node.id()));
                 List<KillNode.Target> nodes = control.restore(signalled, restored);
                 if (waits) {
-                    control.injector().awaitResponses(nodes);
+                    awaitResponses(control, nodes);
                 }
             }
             ids.forEach(broken::remove);
         } finally {
             broken.removeAll(restored);
             report.accept(restored);
+        }
+    }
+
+    private void awaitResponses(NodeControl control, List<KillNode.Target> nodes) throws Exception {
+        try {
+            Standalone.call(() -> {
+                control.injector().awaitResponses(nodes);
+                return null;
+            });
+        } catch (Cli.Exit failure) {
+            throw cluster.dataDir()
+                    .map(directory -> FailedLogs.keep(failure, new LocalCluster(directory)))
+                    .orElse(failure);
         }
     }
 

@@ -58,7 +58,17 @@ class QuorumLossTest {
 
     @Test
     @Order(1)
-    void findControllerNamesWhoAnswers() throws Exception {
+    void theStandaloneScriptsReportTheLoss() {
+        TestCluster.concurrently(
+                this::findControllerNamesWhoAnswers,
+                this::watchIsrShowsFrozenMetadata,
+                this::watchIsrEmitsFrozenMetadata,
+                () -> until(15, "in-sync", "2s"),
+                this::nothingIsCreated,
+                this::theLastNodeIsNotKilled);
+    }
+
+    private void findControllerNamesWhoAnswers() throws Exception {
         Map<String, String> home = Map.of("KRAFT_LAB_HOME", TestCluster.HOME.toString());
         TestCluster.Child find = TestCluster.child(home, FindController.class, "--timeout", "4s", "--json");
         assertEquals(11, find.awaitExit(TestCluster.BELOW_DEFAULT_TIMEOUT), find.text());
@@ -75,8 +85,33 @@ class QuorumLossTest {
                 List.of(-1, List.of(survivor)), List.of(controller.get("controller"), controller.get("answering")));
     }
 
+    private void watchIsrShowsFrozenMetadata() throws Exception {
+        TestCluster.Run once = TestCluster.run(WatchIsr::run, "--once", "--topic", "test_topic");
+        assertEquals(0, once.code(), once.toString());
+        for (String shown : List.of("metadata frozen since", "last known: ", "answers " + survivor)) {
+            assertTrue(once.out().contains(shown), shown + " in " + once.out());
+        }
+    }
+
+    private void watchIsrEmitsFrozenMetadata() throws Exception {
+        Map<String, Object> isr = isr();
+        assertNotNull(isr.get("frozenSince"), isr.toString());
+        assertEquals(List.of(-1, List.of(survivor)), List.of(isr.get("controller"), isr.get("answering")));
+    }
+
+    private void nothingIsCreated() {
+        TestCluster.Run create = TestCluster.run(CreateTopic::run, NOT_YET_CREATED, "--timeout", "3s");
+        assertEquals(11, create.code(), create.toString());
+        assertTrue(create.err().contains("hasn't been created, but the request may still take effect"), create.err());
+    }
+
+    private void theLastNodeIsNotKilled() throws Exception {
+        TestCluster.killNode("" + survivor).exits(12);
+        assertTrue(TestCluster.runs(survivor));
+    }
+
     @Test
-    @Order(1)
+    @Order(2)
     void findControllerDoesNotCountAnotherKafkaAsAVoter() throws Exception {
         int deadPort = NodeSpec.clientPort(survivor % 3 + 1);
         try (var other = new ReachTest.Planted(ReachTest.Kind.LOST, "nowhere.invalid", deadPort)) {
@@ -88,37 +123,23 @@ class QuorumLossTest {
         }
     }
 
-    @Test
-    @Order(2)
-    void watchIsrShowsFrozenMetadata() throws Exception {
-        TestCluster.Run once = TestCluster.run(WatchIsr::run, "--once", "--topic", "test_topic");
-        assertEquals(0, once.code(), once.toString());
-        for (String shown : List.of("metadata frozen since", "last known: ", "answers " + survivor)) {
-            assertTrue(once.out().contains(shown), shown + " in " + once.out());
-        }
-        Map<String, Object> isr = isr();
-        assertNotNull(isr.get("frozenSince"), isr.toString());
-        assertEquals(List.of(-1, List.of(survivor)), List.of(isr.get("controller"), isr.get("answering")));
-        until(15, "in-sync", "2s");
-    }
-
-    @Test
-    @Order(3)
-    void nothingIsCreatedAndTheLastNodeIsNotKilled() throws Exception {
-        TestCluster.Run create = TestCluster.run(CreateTopic::run, NOT_YET_CREATED, "--timeout", "3s");
-        assertEquals(11, create.code(), create.toString());
-        assertTrue(create.err().contains("hasn't been created, but the request may still take effect"), create.err());
-        TestCluster.killNode("" + survivor).exits(12);
-        assertTrue(TestCluster.runs(survivor));
-    }
-
     private static String late = "no probe was run";
 
     @Test
-    @Order(4)
+    @Order(3)
     void probeSaysWhatHangs() throws Exception {
         late = ProbeTest.coordinatedBy(survivor, ProbeTest.LONG_AGO);
-        ProbeTest.Asked asked = ProbeTest.Asked.probe(ProbeTest.coordinatedBy(survivor, Instant.now()));
+        String name = ProbeTest.coordinatedBy(survivor, Instant.now());
+
+        TestCluster.concurrently(
+                () -> probeWithoutATopic(name),
+                this::probeAnExistingTopic,
+                this::probeAMissingTopic,
+                this::probeWithSideEffects);
+    }
+
+    private void probeWithoutATopic(String name) throws Exception {
+        ProbeTest.Asked asked = ProbeTest.Asked.probe(name);
         for (String q : List.of("describe cluster", "describe topics"))
             assertEquals(Map.of(ProbeAnswer.NO_NODE, "ok"), asked.of(q), asked.toString());
         for (String q : List.of("metadata quorum", "create topic", "alter config"))
@@ -134,29 +155,35 @@ class QuorumLossTest {
         assertTrue(
                 asked.of("describe topics", ProbeAnswer.NO_NODE).detail().endsWith("on silent nodes: frozen metadata"),
                 asked.toString());
+    }
 
-        ProbeTest.Asked named = ProbeTest.Asked.probe(null, "--topic", ProbeTest.TOPIC, "--check-timeout", "3s");
+    private void probeAnExistingTopic() throws Exception {
+        ProbeTest.Asked named = ProbeTest.Asked.probe(null, "--topic", ProbeTest.TOPIC);
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("produce acks=1"), named.toString());
         assertEquals(Map.of(survivor, "hangs", second, "hangs"), named.of("produce acks=all"), named.toString());
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("read committed"), named.toString());
         assertTrue(named.of("read committed", survivor).isInvisible(), named.toString());
         assertTrue(named.toString().contains("acknowledged and invisible"), named.toString());
+    }
 
-        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "not_there", "--check-timeout", "3s");
+    private void probeAMissingTopic() {
+        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "not_there");
         assertEquals(11, run.code(), run.toString());
         assertTrue(
                 run.out().startsWith("QUESTION ")
                         && run.err().startsWith("No active controller was found, and broker " + second),
                 run.toString());
+    }
 
-        ProbeTest.Asked all = ProbeTest.Asked.probe(late, "--all", "--check-timeout", "3s");
+    private void probeWithSideEffects() throws Exception {
+        ProbeTest.Asked all = ProbeTest.Asked.probe(late, "--all");
         for (String q : List.of("group join", "transaction"))
             assertEquals(Map.of(ProbeAnswer.NO_NODE, "hangs"), all.of(q), all.toString());
     }
 
     /** What a probe with --all requested does happen now, which shows why the others did not request it. */
     @Test
-    @Order(5)
+    @Order(4)
     void itComesBack() throws Exception {
         TestCluster.Run started = TestCluster.startNode("all").exits(0);
         assertEquals(

@@ -1,5 +1,7 @@
 package scripts;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CyclicBarrier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetSocketAddress;
@@ -79,6 +81,8 @@ class WitnessedGroupsTest {
     private static KafkaConsumer<String, String> subscribe(String servers, String topic, String... settings) {
         Map<String, Object> config = new HashMap<>(
                 Map.of("bootstrap.servers", servers, "group.id", "of-" + topic, "auto.offset.reset", "earliest"));
+        // A consumer waits for its pending fetch when it closes.
+        config.put("fetch.max.wait.ms", 50);
         for (int i = 0; i < settings.length; i += 2) {
             config.put(settings[i], settings[i + 1]);
         }
@@ -218,9 +222,16 @@ class WitnessedGroupsTest {
     }
 
     @Tag("nightly")
-    @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void rebalanceAndLeaderChangeCauseNoFalsePositives(String protocol) throws Exception {
+    @Test
+    void rebalanceAndLeaderChangeCauseNoFalsePositives() {
+        // Every node leads a partition of each topic, so both groups can share one kill.
+        Runnable killLeader = () -> TestCluster.killNode("1", "--force").exits(Cli.OK);
+        CyclicBarrier kill = new CyclicBarrier(2, killLeader);
+
+        TestCluster.concurrently(() -> consumeThrough(kill, "classic"), () -> consumeThrough(kill, "consumer"));
+    }
+
+    private static void consumeThrough(CyclicBarrier kill, String protocol) throws Exception {
         String topic = "moving-" + protocol;
         TestCluster.createTopic(topic, "--partitions", "4");
 
@@ -236,8 +247,7 @@ class WitnessedGroupsTest {
                         return !second.assignment().isEmpty();
                     });
 
-                    int leader = first.partitionsFor(topic).get(0).leader().id();
-                    TestCluster.killNode("" + leader, "--force");
+                    kill.await(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
                     produce(topic, 1000);
                     for (int i = 0; i < 20; i++) {
                         first.poll(Duration.ofMillis(50));

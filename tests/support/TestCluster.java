@@ -13,10 +13,12 @@ import java.util.*;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
+import org.junit.jupiter.api.function.Executable;
 import org.opentest4j.TestAbortedException;
 import scripts.Cluster;
 import scripts.CreateTopic;
@@ -331,6 +333,17 @@ public class TestCluster {
             // A condition that starts a process is checked less often.
             Thread.sleep(Math.min(200, Math.max(20, 3 * tookMs)));
         }
+    }
+
+    /** Runs checks that mostly wait at the same time. Returns when all have ended, and reports every failure. */
+    public static void concurrently(Executable... checks) {
+        List<Executable> results = new ArrayList<>();
+        for (Executable check : checks) {
+            FutureTask<Void> task = new FutureTask<>(() -> assertAll(check), null);
+            new Thread(task, "concurrent-check").start();
+            results.add(task::get);
+        }
+        assertAll(results);
     }
 
     public static List<Map<String, Object>> events(List<String> lines) throws Exception {

@@ -49,10 +49,15 @@ class CheckReplicasTest {
         }
     }
 
+    /** Leaves out the indexes. The check doesn't read them, and Kafka preallocates 10 MB for each. */
     private static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
         try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.toList()) Files.copy(file, to.resolve(file.getFileName()));
+            for (Path file : files.toList()) {
+                if (!file.toString().endsWith("index")) {
+                    Files.copy(file, to.resolve(file.getFileName()));
+                }
+            }
         }
     }
 

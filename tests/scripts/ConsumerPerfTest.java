@@ -138,7 +138,11 @@ class ConsumerPerfTest {
     @Test
     void theTimeOfTheRebalanceIsThatOfTheDelay() throws Exception {
         Map<String, Object> properties =
-                Map.of("bootstrap.servers", Cli.Common.LAB_NODES, "group.id", "delayed", "enable.auto.commit", "false");
+                Map.of(
+                "bootstrap.servers", Cli.Common.LAB_NODES,
+                "group.id", "delayed",
+                "enable.auto.commit", "false",
+                "heartbeat.interval.ms", "200");
         FutureTask<TestCluster.Run> reading =
                 new FutureTask<>(() -> ours(B + "--json --topic consumed --num-records 1 --group delayed"));
         try (var other = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {

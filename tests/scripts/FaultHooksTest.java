@@ -14,8 +14,8 @@ import support.TestCluster;
 @Order(40)
 @Tag("faults")
 class FaultHooksTest {
-    @BeforeEach
-    void healthy() throws Exception {
+    @BeforeAll
+    static void healthy() throws Exception {
         TestCluster.healthy();
     }
 

@@ -30,8 +30,8 @@ class PerfRunTest {
                     "\\d+ records sent, \\d+\\.\\d records/sec \\(\\d+\\.\\d\\d MB/sec\\), \\d+\\.\\d ms avg latency,"
                             + " \\d+\\.\\d ms max latency\\.";
 
-    @BeforeEach
-    void healthy() throws Exception {
+    @BeforeAll
+    static void healthy() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("perf", "--if-not-exists");
     }

@@ -18,8 +18,8 @@ import support.TestCluster;
 class WatchTest {
     private static final Path EVENTS = TestCluster.HOME.resolve("watch.jsonl");
 
-    @BeforeEach
-    void healthy() throws Exception {
+    @BeforeAll
+    static void healthy() throws Exception {
         TestCluster.healthy();
     }
 

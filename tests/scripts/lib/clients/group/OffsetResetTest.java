@@ -72,6 +72,8 @@ class OffsetResetTest {
     private KafkaConsumer<String, String> newConsumer(String protocol) {
         Map<String, Object> properties =
                 properties("group.id", group, "group.protocol", protocol, "auto.offset.reset", "earliest");
+        // A consumer waits for its pending fetch when it closes.
+        properties.put("fetch.max.wait.ms", 50);
         var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;

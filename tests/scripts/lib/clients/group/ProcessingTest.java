@@ -120,6 +120,10 @@ class ProcessingTest {
                 false,
                 "auto.offset.reset",
                 "earliest",
+                "heartbeat.interval.ms",
+                200, // A member learns of a rebalance from its next heartbeat.
+                "fetch.max.wait.ms",
+                50, // A member waits for its pending fetch when it leaves.
                 "max.poll.records",
                 BATCH,
                 "max.poll.interval.ms",

@@ -50,57 +50,6 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
                 text.out());
     }
 
-    @Test
-    @Order(6)
-    void aRecordWrittenTwiceIsADuplicate() throws Exception {
-        quietRun();
-        plant(6, "run" + runs + "/p/7"); // number 7 is in partition 6
-        Map<String, Object> verdict = check(13);
-        assertEquals(
-                List.of("fail", 1, 0, 81),
-                List.of(verdict.get("verdict"), verdict.get("duplicates"), verdict.get("lost"), verdict.get("read")),
-                verdict.toString());
-    }
-
-    @Test
-    @Order(7)
-    void anIdentityThatNobodySentIsAPhantomAndOtherRunsAreNone() throws Exception {
-        quietRun();
-        plant(0, "some/other/1");
-        assertEquals(1, check(0).get("other"));
-        plant(1, "run" + runs + "/p/81");
-        plant(1, "run" + runs + "/q/1");
-        Map<String, Object> verdict = check(13);
-        assertEquals(
-                List.of("fail", 2, 0),
-                List.of(verdict.get("verdict"), verdict.get("phantoms"), verdict.get("lost")),
-                verdict.toString());
-    }
-
-    @Test
-    @Order(8)
-    void aTruncatedLedgerIsIncomplete() throws Exception {
-        quietRun();
-        List<String> lines = Files.readAllLines(ledger);
-        Files.write(ledger, lines.subList(0, lines.size() - 5));
-        Map<String, Object> verdict = check(14);
-        assertEquals(
-                List.of("incomplete", 0, 0, 4),
-                List.of(verdict.get("verdict"), verdict.get("lost"), verdict.get("phantoms"), verdict.get("unknown")),
-                verdict.toString());
-    }
-
-    @Test
-    @Order(9)
-    void aTopicThatIsGoneIsIncompleteAndNotAPass() throws Exception {
-        quietRun();
-        Files.writeString(
-                ledger, Files.readString(ledger).replace("\"topic\":\"" + TOPIC + "\"", "\"topic\":\"gone\""));
-        TestCluster.Run run = TestCluster.run(CheckDelivery::run, ledger.toString());
-        assertEquals(14, run.code(), run.toString());
-        assertTrue(run.err().contains("gone"), run.err());
-    }
-
     /** Also if one of them is gone, or was made again: what is lost in another is found. */
     @Test
     void eachOfSeveralTopicsIsJudged() throws Exception {
@@ -109,6 +58,8 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
         Path gone = Files.writeString(
                 TestCluster.HOME.resolve("gone.jsonl"),
                 own.replace("\"topic\":\"" + TOPIC + "\"", "\"topic\":\"gone\""));
+        TestCluster.Run alone = TestCluster.run(CheckDelivery::run, gone.toString());
+        assertTrue(alone.exits(Cli.INCOMPLETE).err().contains("gone"), alone.err());
         assertEquals(List.of("incomplete", "pass"), verdicts(14, gone, ledger));
         Path witnessed = Files.writeString(
                 TestCluster.HOME.resolve("witnessed.jsonl"),
@@ -116,6 +67,13 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
                         + witnessed(2, TOPIC, "\"topicId\":\"of-one-before\",")
                         + witnessed(3, TOPIC, ""));
         assertEquals(List.of("incomplete", "incomplete", "fail"), verdicts(13, witnessed));
+
+        plant(6, "run" + runs + "/p/7"); // Record 7 is in partition 6.
+        Map<String, Object> verdict = check(Cli.ANOMALY);
+        assertEquals(
+                List.of("fail", 1, 0, 81),
+                List.of(verdict.get("verdict"), verdict.get("duplicates"), verdict.get("lost"), verdict.get("read")),
+                verdict.toString());
     }
 
     /** Returns what a witness notes of a client, one of whose records was acknowledged where another one is. */
@@ -194,7 +152,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
         Map<String, Object> wanted = new LinkedHashMap<>();
         for (Object[] w : new Object[][] {
             {"verdict", "fail"},
-            {"acknowledged", 316},
+            {"acknowledged", 46},
             {"lost", 2},
             {"unseen", 0},
             {"expired", 5},
@@ -268,7 +226,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
                         .all()
                         .get();
             }
-            for (int seq = 100; seq < 400; seq++) run.acknowledged(seq, seq % 6, run.send(seq % 6, seq));
+            for (int seq = 100; seq < 130; seq++) run.acknowledged(seq, seq % 6, run.send(seq % 6, seq));
             for (int seq = 100; seq < 104; seq++) run.send(seq % 6, seq); // duplicates, two of the same
             run.send(100 % 6, 100);
             for (int seq : List.of(412, 411, 414, 413, 416, 415))

@@ -27,7 +27,14 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
-        ResilientProducer.Sender producer = producer("--rate", "250");
+        List<ResilientProducer.Phase> phases = new CopyOnWriteArrayList<>();
+        var listener = new ResilientProducer.Listener() {
+            @Override
+            public void onStall(ResilientProducer.Stall stall) {
+                phases.add(stall.phase());
+            }
+        };
+        ResilientProducer.Sender producer = TestSenders.observed(settings -> listener, withLedger("--rate", "250"));
         int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
@@ -35,6 +42,7 @@ class DeliveryTest extends DeliveryFixture {
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 200);
             TestCluster.Run kill = TestCluster.killNode("controller");
             assertEquals(0, kill.code(), kill.toString());
+            TestCluster.await("the end of the stall", () -> phases.contains(ResilientProducer.Phase.ENDED));
             stopAfterRecovery(producer);
             ResilientProducer.Summary sent = producing.get();
             count = (int) sent.messages();
@@ -51,6 +59,9 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals(
                 List.of("pass", count, count),
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")));
+
+        // On a busy machine, the producer's start may cause another stall.
+        assertTrue(phases.toString().matches("\\[ONGOING, ENDED(, ONGOING, ENDED)?]"), phases.toString());
     }
 
     /** The producer has no record limit, so that it is still running however late the fault comes. */
@@ -235,47 +246,12 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals(5000, TestCluster.ofType(json.events(), "ack").size(), json.err());
     }
 
-    @Test
-    @Order(14)
-    void reportsAStallOnceAndItsEndOnce() throws Exception {
-        List<ResilientProducer.Phase> phases = new CopyOnWriteArrayList<>();
-        var listener = new ResilientProducer.Listener() {
-            @Override
-            public void onStall(ResilientProducer.Stall stall) {
-                phases.add(stall.phase());
-            }
-        };
-        ResilientProducer.Sender producer =
-                TestSenders.observed(settings -> listener, "--topic", TOPIC, "--rate", "200", "--send-timeout", "1s");
-        int id = TestCluster.follower();
-        ExecutorService pool = Executors.newSingleThreadExecutor();
-        try {
-            Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
-            TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 100);
-            assertEquals(0, TestCluster.killNode("" + id, "--mode", "pause").code());
-            TestCluster.await("a stuck partition", () -> phases.size() % 2 == 1);
-            assertEquals(0, TestCluster.startNode("" + id).code());
-            TestCluster.await("writes flow", () -> {
-                for (int p = 0; p < 8; p++)
-                    if (!producer.awaitAckAfter(p, System.nanoTime(), Duration.ofSeconds(10))) return false;
-                return true;
-            });
-            producer.stop();
-            producing.get();
-        } finally {
-            pool.shutdownNow();
-        }
-
-        // Leadership may move back, which causes a second stall.
-        assertTrue(phases.toString().matches("\\[ONGOING, ENDED(, ONGOING, ENDED)?]"), phases.toString());
-    }
-
     // ---- SIGKILL of producer and check ----
 
     @Test
     @Order(15)
     void aProducerThatIsKilledLeavesALedgerThatCanBeReadOrNone() throws Exception {
-        killProducers(-600, 0, 500);
+        killProducers(-600, 0);
     }
 
     @Tag("soak") // Repeats the kill at 61 moments.

@@ -29,8 +29,7 @@ class ExploreTest {
     private Path home;
 
     @BeforeEach
-    void stopSharedCluster() throws Exception {
-        TestCluster.down();
+    void chooseHome() {
         home = TestCluster.HOME.resolve("explore-" + directory.getFileName());
     }
 

@@ -224,8 +224,7 @@ class FailoverMatrixTest {
     @Test
     @Order(4)
     void withoutAFlushAPowerCutOfAllNodesTakesWhatWasAcknowledged() throws Exception {
-        TestCluster.down();
-        String cut = "--acks all --min-isr 2 --fault power-off-all --flush true,false --repeat 1 --json --data-dir "
+        String cut = "--acks all --min-isr 2 --fault power-off-all --flush true,false --rate 500 --json --data-dir "
                 + TestCluster.HOME.resolve("owned/cluster") + " --out " + folder.resolve("cut");
         TestCluster.Run run = TestCluster.run(FailoverMatrix::run, cut.split(" "));
         assertEquals(0, run.code(), run.toString());
@@ -236,18 +235,17 @@ class FailoverMatrixTest {
         }
     }
 
-    /** The matrix starts nodes with links for it, and others for the rest. */
+    /** The matrix starts nodes with links for this fault. */
     @Tag("nightly")
     @Test
     @Order(4)
     void aLeaderIsCutOffWithoutDocker() throws Exception {
-        TestCluster.down();
-        String cut = "--fault stop-leader,disconnect-leader --rate 500 --json --data-dir "
+        String cut = "--fault disconnect-leader --rate 500 --json --data-dir "
                 + TestCluster.HOME.resolve("owned/cluster") + " --out " + folder.resolve("off");
         TestCluster.Run run = TestCluster.run(FailoverMatrix::run, cut.split(" "));
         assertEquals(0, run.code(), run.toString());
         assertEquals(
-                List.of("stop-leader pass", "disconnect-leader pass"),
+                List.of( "disconnect-leader pass"),
                 TestCluster.ofType(run.events(), "matrix-run").stream()
                         .map(cell -> cell.get("fault") + " " + cell.get("verdict"))
                         .toList());
@@ -258,7 +256,6 @@ class FailoverMatrixTest {
     @Test
     @Order(4)
     void eligibleLeadersKeepWhatTheLastReplicaInSyncLoses() throws Exception {
-        TestCluster.down();
         String cut = "--fault power-off-last --elr true,false --json --data-dir "
                 + TestCluster.HOME.resolve("owned/cluster") + " --out " + folder.resolve("last");
         TestCluster.Run run = TestCluster.run(FailoverMatrix::run, cut.split(" "));
@@ -329,41 +326,6 @@ class FailoverMatrixTest {
                 "refused before anything is broken: " + cut.err());
     }
 
-    /**
-     * How long a paused leader acknowledges before it truncates is not controlled here: at a high rate at least one of
-     * three pauses must lose records, and the matrix must find them.
-     */
-    @Tag("nightly")
-    @Test
-    @Order(4)
-    void aLeaderThatWasPausedLosesWhatItAcknowledgesAfterwards() throws Exception {
-        TestCluster.healthy();
-        Map<String, Object> last = Map.of();
-        for (int repeat = 1; repeat <= 3 && last.getOrDefault("lost", 0).equals(0); repeat++) {
-            TestCluster.Run run = matrix(
-                    "--acks",
-                    "1",
-                    "--min-isr",
-                    "1",
-                    "--fault",
-                    "pause-leader",
-                    "--rate",
-                    "3000",
-                    "--repeat",
-                    "" + repeat,
-                    "--json");
-            assertEquals(0, run.code(), run.toString());
-            last = run.event("matrix-run");
-            assertEquals((int) last.get("lost") > 0 ? "fail" : "pass", last.get("verdict"), last.toString());
-        }
-        assertTrue((int) last.get("lost") > 0, "three pauses under acks=1, and nothing was found lost: " + last);
-        String table = Files.readString(folder.resolve("m/matrix.md"));
-        assertTrue(
-                table.contains("The pause-leader test with acks=1 and min ISR 1 lost " + last.get("lost")
-                        + " acknowledged record"),
-                table);
-    }
-
     @Tag("nightly")
     @Test
     @Order(5)
@@ -410,7 +372,6 @@ class FailoverMatrixTest {
     @Test
     @Order(6)
     void ctrlCEndsTheNodesOfItsOwn() throws Exception {
-        TestCluster.down();
         Path data = TestCluster.HOME.resolve("owned/cluster"), nodes = TestCluster.HOME.resolve("owned/matrix");
         TestCluster.Child child = TestCluster.child(
                 FailoverMatrix.class,

@@ -115,7 +115,7 @@ class LabFoundTest {
                                 && Files.readString(killed.resolve("consumers.jsonl"))
                                         .contains("\"committed\""));
         child.process().destroyForcibly().waitFor();
-        Files.writeString(file, "kill controller as victim\nawait writes\nstart victim\nawait in-sync\n");
+        Files.writeString(file, "pause 1 for 100ms\nawait writes\n");
         TestCluster.run(Lab::run, TestCluster.with(lab, file.toString(), "--out", out.toString()))
                 .exits(0);
         assertEquals(0, status().code(), "it is left running");

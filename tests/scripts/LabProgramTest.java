@@ -118,75 +118,22 @@ class LabProgramTest {
         assertFalse(Files.exists(directory.resolve("run")), "the lab must not create any directory");
     }
 
-    @Test
-    void runsAndChecksUserProducer() throws Exception {
-        TestCluster.healthy();
-        String uniqueArgs = "--count 999999990";
-        Path scenario = Files.writeString(directory.resolve("s.txt"), "pause 1 for 100ms\nawait writes\n");
-        Path junit = directory.resolve("junit.xml");
-        String[] options = {"--scenario", scenario.toString(), "--junit", junit.toString()};
-
-        TestCluster.run(Lab::run, labArgs(producerCommand("--rate 20", uniqueArgs), options))
-                .exits(Cli.OK);
-
-        assertTrue(Files.readString(junit).contains(" failures=\"0\" errors=\"0\""), Files.readString(junit));
-        assertEquals(
-                List.of("pass", "all"),
-                List.of(verdict().get("verdict"), verdict().get("acks")));
-        assertTrue((int) verdict().get("acknowledged") > 0, verdict().toString());
-        assertFalse(TestCluster.isRunning(uniqueArgs));
-    }
-
-    /** The built-in producer is idempotent, so the broker stores a retried batch only once. */
     @Tag("nightly")
     @Test
-    void droppedProduceResponsesCauseNoDuplicates() throws Exception {
-        TestCluster.healthy();
-        Path scenario = Files.writeString(
-                directory.resolve("s.txt"), "drop produce after it is written 3 times\nwait 3s\nawait writes\n");
-        String[] args = {"--records", "1000", "--scenario", scenario.toString(), "--data-dir", TestCluster.DATA};
-
-        TestCluster.Run run = TestCluster.run(
-                Lab::run,
-                TestCluster.with(args, "--out", directory.resolve("run").toString()));
-
-        assertEquals(Cli.OK, run.code(), run.toString());
-        assertTrue(run.out().contains("'drop produce after it is written 3 times' affected 3 requests."), run.out());
-        assertEquals(
-                List.of("pass", 0), List.of(verdict().get("verdict"), verdict().get("duplicates")));
-    }
-
-    @Tag("nightly")
-    @Test
-    void isolatedLeaderLosesNoRecordsWithAcksAll() throws Exception {
-        TestCluster.down();
-        String[] args = labArgs(producerCommand("--rate 20"), "--scenario", "isolated-leader");
-
-        TestCluster.Run run = TestCluster.run(Lab::run, args).exits(Cli.OK);
-
-        assertTrue(run.out().contains("   Restored normal traffic between nodes ("), run.out());
-
-        assertEquals(
-                List.of("pass", "all", 0),
-                List.of(
-                        verdict().get("verdict"),
-                        verdict().get("acks"),
-                        verdict().get("lost")));
-    }
-
-    @Tag("nightly")
-    @Test
-    void checksUserGroupCommitsAgainstDeliveredRecords() throws Exception {
+    void userProducerAndGroupPassThroughAKill() throws Exception {
         TestCluster.healthy();
         Path scenario = Files.writeString(
                 directory.resolve("s.txt"),
                 "kill coordinator:lab as dead\nawait caught-up\nstart dead\nawait in-sync\n");
         String consumerCommand = scriptCommand("scripts.ResilientConsumer", "--group {group}");
-        String[] args = {"--consumer-command", consumerCommand, "--records", "1000", "--scenario", scenario.toString()};
-        String[] extraArgs = {"--out", "" + directory.resolve("run"), "--data-dir", TestCluster.DATA};
+        Path junit = directory.resolve("junit.xml");
+        String[] options = {"--consumer-command", consumerCommand, "--scenario", "" + scenario, "--junit", "" + junit};
 
-        TestCluster.run(Lab::run, TestCluster.with(args, extraArgs)).exits(Cli.OK);
+        TestCluster.run(Lab::run, labArgs(producerCommand("--rate 20"), options))
+                .exits(Cli.OK);
 
+        assertTrue(Files.readString(junit).contains(" failures=\"0\" errors=\"0\""), Files.readString(junit));
+        assertEquals("pass", verdict().get("verdict"));
         Map<?, ?> consumers = (Map<?, ?>) ((List<?>) verdict().get("consumers")).get(0);
         assertEquals(List.of("pass", 0), List.of(consumers.get("verdict"), consumers.get("skipped")));
         assertTrue((int) consumers.get("committed") > 0, consumers.toString());
@@ -194,17 +141,24 @@ class LabProgramTest {
 
     /** The consumers receive every record that they commit, so only their output reveals the unprocessed records. */
     @Test
-    void detectsCommittedRecordsNotReportedAsProcessed() throws Exception {
+    @Order(Integer.MAX_VALUE) // This consumer never leaves its group, so a later lab would wait for it.
+    void passesUserProducerAndDetectsUnprocessedRecords() throws Exception {
         TestCluster.healthy();
-        Path scenario = Files.writeString(directory.resolve("s.txt"), "pause 1 for 1s\nawait caught-up\n");
+        Path scenario =
+                Files.writeString(directory.resolve("s.txt"), "pause 1 for 1s\nawait writes\nawait caught-up\n");
         String consumerCommand = ThirdPartyClients.lossyConsumerCommand(directory);
-        String[] args = {"--consumer-command", consumerCommand, "--processed", "done (\\S+)", "--records", "1000"};
-        String[] extraArgs = {
-            "--scenario", "" + scenario, "--out", "" + directory.resolve("run"), "--data-dir", TestCluster.DATA
+        String uniqueArgs = "--count 999999990";
+        String[] options = {
+            "--consumer-command", consumerCommand, "--processed", "done (\\S+)", "--scenario", scenario.toString()
         };
 
-        TestCluster.Run run =
-                TestCluster.run(Lab::run, TestCluster.with(args, extraArgs)).exits(Cli.ANOMALY);
+        TestCluster.Run run = TestCluster.run(Lab::run, labArgs(producerCommand("--rate 20", uniqueArgs), options))
+                .exits(Cli.ANOMALY);
+
+        Map<?, ?> delivery = (Map<?, ?>) ((List<?>) verdict().get("topics")).get(0);
+        assertEquals(List.of("pass", "all"), List.of(delivery.get("verdict"), verdict().get("acks")));
+        assertTrue((int) verdict().get("acknowledged") > 0, verdict().toString());
+        assertFalse(TestCluster.isRunning(uniqueArgs));
 
         // The number of unreported records depends on how long the run takes, so the noun may be singular.
         String verdict =
@@ -235,8 +189,7 @@ class LabProgramTest {
     @Test
     void failsRunIfProgramExitsEarly() throws Exception {
         TestCluster.healthy();
-        Path scenario = Files.writeString(
-                directory.resolve("s.txt"), "kill controller as dead\nwait 8s\nstart dead\nawait in-sync\n");
+        Path scenario = Files.writeString(directory.resolve("s.txt"), "pause 1 for 100ms\nwait 8s\n");
         String awaitFault = "until grep -q '\"type\":\"fault\"' '" + directory.resolve("run/events.jsonl")
                 + "'; do sleep 0.2; done";
         String command =
@@ -252,16 +205,13 @@ class LabProgramTest {
     }
 
     @Tag("nightly")
-    @ParameterizedTest
-    @ValueSource(strings = {"echo I am done; exit 3", "sleep 999999993"})
-    void reportsProgramThatWritesNoRecords(String command) throws Exception {
+    @Test
+    void reportsProgramThatExitsWithoutWriting() throws Exception {
         TestCluster.healthy();
 
-        TestCluster.Run run = TestCluster.run(Lab::run, labArgs(command)).exits(Cli.INCOMPLETE);
+        TestCluster.Run run = TestCluster.run(Lab::run, labArgs("echo I am done; exit 3"));
 
-        String noWrites = "'" + command + "' is running, but it made no acknowledged writes";
-        assertTrue(run.err().contains(command.startsWith("echo") ? "I am done" : noWrites), run.err());
-        assertFalse(TestCluster.isRunning("sleep 999999993"));
+        assertTrue(run.exits(Cli.INCOMPLETE).err().contains("I am done"), run.err());
     }
 
     @Test

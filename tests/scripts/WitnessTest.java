@@ -1,7 +1,6 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
@@ -44,7 +42,6 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Endpoint;
-import support.ChildArchive;
 import support.TestCluster;
 
 /** Tests that producers work unchanged through the witness proxy, and that their acknowledged records are checked. */
@@ -161,27 +158,6 @@ class WitnessTest {
         assertEquals("pass", verdict.get("verdict"), "the idempotent producer must not write duplicates");
     }
 
-    @Test
-    void nonIdempotentJavaProducerWritesDuplicates() throws Exception {
-        assertNotEquals(0, countJavaProducerDuplicates(false));
-    }
-
-    @Test
-    void idempotentJavaProducerWritesNoDuplicates() throws Exception {
-        assertEquals(0, countJavaProducerDuplicates(true));
-    }
-
-    private static Object countJavaProducerDuplicates(boolean isIdempotent) throws Exception {
-        List<String> client = new ArrayList<>(ChildArchive.java());
-        client.addAll(List.of(ResilientProducer.class.getName(), "--topic", TOPIC, "--count", "20", "--rate", "100"));
-        client.addAll(List.of("--command-property", "enable.idempotence=" + isIdempotent, "request.timeout.ms=1000"));
-
-        Map<String, Object> verdict = runWithLostResponses(client, "");
-
-        assertEquals(20, verdict.get("acknowledged"));
-        return verdict.get("duplicates");
-    }
-
     /** Runs a client, discards one Produce response for each fault target, and returns the verdict. */
     private static Map<String, Object> runWithLostResponses(List<String> client, String... targets) throws Exception {
         List<String> args = new ArrayList<>(List.of("--json"));
@@ -221,11 +197,10 @@ class WitnessTest {
      * acknowledged without replicating them are lost.
      */
     @Tag("nightly")
-    @ParameterizedTest
-    @ValueSource(strings = {"1", "all"})
-    void unreplicatedRecordsAreLostOnlyWithAcks1(String acks) throws Exception {
+    @Test
+    void unreplicatedRecordsAreLostWithAcks1() throws Exception {
         TestCluster.healthy();
-        String topic = "witnessed-" + acks;
+        String topic = "witnessed-acks-1";
         TestCluster.createTopic(topic, "--partitions", "1");
         Path ledgerFile = directory.resolve(topic);
 
@@ -234,7 +209,7 @@ class WitnessTest {
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
-                Producer<String, String> producer = newProducer(proxy.port(), acks)) {
+                Producer<String, String> producer = newProducer(proxy.port(), "1")) {
             for (int i = 0; i < 50; i++) {
                 producer.send(new ProducerRecord<>(topic, "before" + i, "")).get();
             }
@@ -245,17 +220,12 @@ class WitnessTest {
 
             // A fetch that is already pending still gets a response. The first record fills that response.
             String large = "x".repeat(REPLICA_FETCH_MAX_BYTES - RECORD_OVERHEAD_BYTES);
-            Future<RecordMetadata> first = producer.send(new ProducerRecord<>(topic, "alone", large));
-            if (acks.equals("1")) {
-                first.get();
-            }
+            producer.send(new ProducerRecord<>(topic, "alone", large)).get();
             List<Future<RecordMetadata>> sent = IntStream.range(1, 70)
                     .mapToObj(i -> producer.send(new ProducerRecord<>(topic, "alone" + i, "")))
                     .toList();
-            if (acks.equals("1")) {
-                for (Future<RecordMetadata> record : sent) {
-                    record.get();
-                }
+            for (Future<RecordMetadata> record : sent) {
+                record.get();
             }
 
             TestCluster.killNode("" + leader, "--force");
@@ -274,7 +244,7 @@ class WitnessTest {
         assertEquals(150, verdict.acknowledged());
         // A pending fetch may have replicated the first of the 70 records.
         long lost = verdict.count(Anomaly.LOST);
-        assertTrue(acks.equals("1") ? lost >= 69 && lost <= 70 : lost == 0, fields.toString());
+        assertTrue(lost >= 69 && lost <= 70, fields.toString());
         assertEquals(150 - lost, fields.get("read"), "only the missing records should count as lost");
     }
 

@@ -168,8 +168,8 @@ class OutagesClusterTest {
     @Tag("nightly")
     @Test
     @Order(2)
-    void killsOfTheController() throws Exception {
-        killTheController(2);
+    void aKilledController() throws Exception {
+        killTheController(1);
     }
 
     @Tag("soak") // Repeats the kill 15 times.

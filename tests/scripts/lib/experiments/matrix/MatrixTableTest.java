@@ -20,8 +20,6 @@ import support.TestCluster;
 import toolkit.EventSchema;
 
 /** Checks, without a cluster, what a run of failover-matrix proves, and the table and advice derived from it. */
-@Order(62)
-@Tag("records")
 class MatrixTableTest {
     @TempDir
     Path folder;

@@ -208,7 +208,8 @@ class LabProgramTest {
 
         // The number of unreported records depends on how long the run takes, so the noun may be singular.
         String verdict =
-                "FAIL: your consumers committed (1 record|[\\d,]+ records) that they didn't report as processed\\.";
+                "FAIL: the consumer group committed offsets for (1 record|[\\d,]+ records) that the program didn't"
+                        + " report as processed\\.";
         assertTrue(run.out().lines().anyMatch(line -> line.matches(verdict)), run.out());
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
-import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -30,13 +30,14 @@ import support.TestCluster;
 class LabTerminalTest {
     /** The English headline of a state, and the message key that provides its Russian translation. */
     private record Headline(String english, String messageKey) {
-        private static final Messages RUSSIAN = LabRun.messages("ru");
+        private static final Messages RUSSIAN = LabJournal.messages("ru", "lab-messages", "report-messages");
 
         /** A live headline counts the seconds of a stall, so a busy machine may see only a later number. */
         private String regex(String language) {
-            if (language.equals("ru") && messageKey.equals("verdict.lost")) {
-                // Only one word precedes the count, so the rest of the text must match too.
-                return Pattern.quote(RUSSIAN.text(messageKey, 0)).replace(" 0 ", " \\E\\d.*\\Q ");
+            if (language.equals("ru") && messageKey.startsWith("check.")) {
+                // Few words precede the count, so the rest of the text must match too.
+                String outcome = english.substring(0, english.indexOf(' ') + 1);
+                return outcome + "(?iu)" + Pattern.quote(RUSSIAN.text(messageKey, 0)).replace("0", "\\E\\d.*\\Q");
             }
             return Pattern.quote(text(language)).replace(" 2 s", " \\E([2-9]|\\d{2,})\\Q s");
         }
@@ -52,9 +53,6 @@ class LabTerminalTest {
         }
 
         private Object placeholderArgument() {
-            if (messageKey.equals("verdict.pass")) {
-                return "";
-            }
             if (messageKey.startsWith("screen")) {
                 return 0.0;
             }
@@ -64,18 +62,18 @@ class LabTerminalTest {
 
     private static final String ANSI_RED = "\033[31m";
 
-    private static final Headline PASSED = new Headline("PASS: no acknowledged record was lost", "verdict.pass");
+    private static final Headline PASSED = new Headline("PASS: nothing was lost", "check.no-loss");
     private static final Map<String, Headline> FINAL_STATES = Map.of(
             "passed",
             PASSED,
             "lost",
-            new Headline("FAIL: 20,160 acknowledged records were lost", "verdict.lost"),
+            new Headline("FAIL: 20,160 acknowledged records were lost", "check.lost"),
             "interrupted",
             new Headline(
                     "INTERRUPTED during step 3. None of the checks finished, so the run is inconclusive.",
                     "ended.interrupted"),
             "power-cut",
-            new Headline("FAIL: 90 acknowledged records were lost", "verdict.lost"),
+            new Headline("FAIL: 90 acknowledged records were lost", "check.lost"),
             "members",
             PASSED,
             "dedicated",

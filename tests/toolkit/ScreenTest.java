@@ -492,10 +492,8 @@ public class ScreenTest {
         assertTrue(
                 verdict.get("text")
                         .toString()
-                        .startsWith("PASS: \u043d\u0435\u0442"
-                                + " \u043f\u043e\u0442\u0435\u0440\u044f\u043d\u043d\u044b\u0445"
-                                + " \u0438 \u043f\u0440\u043e\u043f\u0443\u0449\u0435\u043d\u043d\u044b\u0445"
-                                + " \u0437\u0430\u043f\u0438\u0441\u0435\u0439."),
+                        .startsWith("PASS: \u043d\u0438\u0447\u0435\u0433\u043e \u043d\u0435"
+                                + " \u043f\u043e\u0442\u0435\u0440\u044f\u043d\u043e."),
                 verdict.toString());
     }
 

@@ -9,7 +9,9 @@ import static scripts.lib.analysis.report.Verdicts.count;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.Diagnosis;
@@ -23,7 +25,6 @@ import scripts.lib.core.events.Event;
 final class CheckResults {
     private static final int MAX_LISTED_TOPICS = 5;
 
-    final TransactionResults transactionResults;
     final ScenarioResults scenarioResults;
 
     private final RunModel run;
@@ -32,6 +33,7 @@ final class CheckResults {
     private final List<Event> loadVerdicts;
     private final Optional<Event> replicaVerdict;
     private final ConsumerResults consumerResults;
+    private final TransactionResults transactionResults;
 
     CheckResults(RunModel run, ReportTranslator translator) {
         this.run = run;
@@ -71,7 +73,9 @@ final class CheckResults {
     }
 
     String describeNoLoss() {
-        return translator.translate("check.no-loss", acknowledgedRecords());
+        return run.unchecked.isEmpty()
+                ? translator.translate("check.no-loss", acknowledgedRecords())
+                : translator.translate("check.no-loss-unchecked");
     }
 
     /** Returns a sentence for each failure, starting with the most serious one. */
@@ -96,34 +100,50 @@ final class CheckResults {
         return failures;
     }
 
-    /** Returns the causes of the data loss, each with advice on how to prevent it. */
-    List<String> explainLoss(Optional<VerdictFile> verdictFile) {
+    /** Returns the causes of the failures, each with advice on how to prevent it. */
+    List<String> explainFailures(Optional<VerdictFile> verdictFile) {
+        List<String> sentences = explainDeliveryFailures(verdictFile);
+        sentences.addAll(transactionResults.causes());
+        if (run.verdicts.with("fail", WORD).stream().anyMatch(CheckResults::provesEarlyCommit)) {
+            sentences.add(translator.translate("check.commit-later"));
+        }
+        return sentences;
+    }
+
+    /** Each cause appears once, unless the producers wrote to several topics, whose settings may differ. */
+    private List<String> explainDeliveryFailures(Optional<VerdictFile> verdictFile) {
         String producerAcks = RunSetting.producerAcks(run, verdictFile);
         String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
-        Stream<Diagnosis> diagnoses = Stream.concat(
-                diagnoseLoss(deliveryVerdicts, lostProducerRecords(), producerAcks),
-                diagnoseLoss(loadVerdicts, lostLoadRecords(), loadAcks));
+        Map<String, List<Diagnosis>> causesByPrefix = new TreeMap<>();
+        addCauses(causesByPrefix, DELIVERY, producerAcks, "lost");
+        addCauses(causesByPrefix, LOAD, loadAcks, "lost", "inconsistent");
 
         Messages messages = Messages.of(translator.language, Diagnosis.MESSAGES);
-        List<String> explanations = new ArrayList<>();
-        RunAdvice advice = new RunAdvice(Diagnosis.sum(diagnoses));
-        for (Diagnosis diagnosis : advice.runDiagnoses()) {
-            boolean explainsAll = diagnosis.records() == lostRecords();
-            explanations.add(
-                    explainsAll ? diagnosis.describeWithoutCount(messages) : advice.describe(diagnosis, messages));
-        }
-        return explanations;
+        RunAdvice advice = new RunAdvice(
+                causesByPrefix.values().stream().flatMap(List::stream).toList());
+        List<String> sentences = new ArrayList<>();
+        causesByPrefix.entrySet().stream().limit(MAX_LISTED_TOPICS).forEach(causes -> {
+            for (Diagnosis cause : Diagnosis.sum(causes.getValue().stream())) {
+                boolean explainsAll = cause.explainsLoss() && cause.records() == lostRecords();
+                String text = explainsAll ? cause.describeWithoutCount(messages) : advice.describe(cause, messages);
+                sentences.add(causes.getKey() + text);
+            }
+        });
+        return sentences;
     }
 
     /** Verdicts from earlier releases contain no diagnosis, so it is derived from the acks setting and power cuts. */
-    private Stream<Diagnosis> diagnoseLoss(List<Event> verdicts, long lost, String acks) {
-        if (verdicts.stream().noneMatch(verdict -> verdict.has("reasons"))) {
-            return Diagnosis.diagnoseLoss(lost, acks, run.powerCuts.worst()).stream();
+    private void addCauses(
+            Map<String, List<Diagnosis>> causesByPrefix, Verdicts.Check check, String acks, String... lostFields) {
+        boolean isDiagnosed = run.verdicts.of(check).stream().anyMatch(verdict -> verdict.has("reasons"));
+        for (Event verdict : run.verdicts.with("fail", check)) {
+            String prefix = deliveryVerdicts.size() > 1 && verdict.has("topic") ? verdict.text("topic") + ": " : "";
+            List<Diagnosis> causes = causesByPrefix.computeIfAbsent(prefix, key -> new ArrayList<>());
+            verdict.objects("reasons").forEach(fields -> Diagnosis.parse(fields).ifPresent(causes::add));
+            if (!isDiagnosed) {
+                causes.addAll(Diagnosis.diagnoseLoss(count(List.of(verdict), lostFields), acks, run.powerCuts.worst()));
+            }
         }
-        return verdicts.stream()
-                .flatMap(verdict -> verdict.objects("reasons").stream())
-                .flatMap(fields -> Diagnosis.parse(fields).stream())
-                .filter(Diagnosis::explainsLoss);
     }
 
     private List<String> deliveryFailures() {
@@ -167,24 +187,26 @@ final class CheckResults {
 
     /** Describes a mismatch between the log and the records that the user's program reported. */
     private String describeReportedRecordsFailure(Event verdict) {
-        if (verdict.whole("committedNotProcessed", 0) == 0 && verdict.whole("saidProcessedTwice", 0) > 0) {
-            return describeRepeatedProcessing(verdict.whole("saidProcessedTwice"));
+        long unprocessed = verdict.whole("committedNotProcessed", 0);
+        long repeated = verdict.whole("saidProcessedTwice", 0);
+        if (unprocessed > 0) {
+            String repeats =
+                    provesEarlyCommit(verdict) ? "" : " " + translator.translate("check.processed-again", repeated);
+            return translator.translate("check.reported-unprocessed", unprocessed) + repeats;
+        }
+        if (repeated > 0) {
+            return translator.translate("check.processed-twice", repeated);
         }
         if (verdict.whole("saidNotStored", 0) == 0 && verdict.whole("storedMoreOften", 0) > 0) {
-            return describeRepeatedWrites(verdict.whole("storedMoreOften"));
-        }
-        if (verdict.has("group")) {
-            return translator.translate("check.reported-unprocessed", verdict.whole("committedNotProcessed", 0));
+            return translator.translate("check.stored-twice", verdict.whole("storedMoreOften"));
         }
         return translator.translate("check.reported-missing", verdict.whole("saidNotStored", 0));
     }
 
-    private String describeRepeatedProcessing(long records) {
-        return translator.translate("check.processed-again", records);
-    }
-
-    private String describeRepeatedWrites(long records) {
-        return translator.translate("check.written-again", records);
+    /** If a part of the program's output may be missing, the check can have failed only because of the repeats. */
+    private static boolean provesEarlyCommit(Event failed) {
+        return failed.whole("committedNotProcessed", 0) > 0
+                && (failed.list("incomplete").isEmpty() || failed.whole("saidProcessedTwice", 0) == 0);
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
@@ -216,10 +238,8 @@ final class CheckResults {
         if (hasReplicaOutcome("incomplete")) {
             caveats.add(describeIncompleteReplicaCheck());
         }
-        for (Event verdict : run.verdicts.with("incomplete", WORD)) {
-            caveats.add(translator.translate("check.reported-incomplete"));
-            caveats.addAll(ReportTranslator.joinReasons(verdict.list("incomplete").stream()));
-        }
+        caveats.addAll(Verdicts.caveat(
+                translator.translate("check.reported-incomplete"), run.verdicts.with("incomplete", WORD)));
         return caveats;
     }
 
@@ -244,19 +264,14 @@ final class CheckResults {
             return List.of();
         }
 
-        List<String> caveats = new ArrayList<>();
         long unchecked = uncheckedRecords(inconclusive);
         if (unchecked > 0) {
-            caveats.add(translator.translate("check.unchecked-count", unchecked, acknowledgedRecords()));
-        } else if (count(inconclusive, "acknowledged") > 0) {
-            caveats.add(translator.translate("check.unchecked"));
-        } else {
-            return List.of(translator.translate("check.clients-without-acks"));
+            return Verdicts.caveat(
+                    translator.translate("check.unchecked-count", unchecked, acknowledgedRecords()), inconclusive);
         }
-
-        Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
-        caveats.addAll(ReportTranslator.joinReasons(reasons));
-        return caveats;
+        return count(inconclusive, "acknowledged") > 0
+                ? Verdicts.caveat(translator.translate("check.unchecked"), inconclusive)
+                : List.of(translator.translate("check.clients-without-acks"));
     }
 
     private static boolean isInconclusive(Event verdict) {
@@ -281,6 +296,15 @@ final class CheckResults {
         }
         for (String sentence : passedChecks()) {
             lines.add(new StatusLine(Severity.PASS, sentence));
+        }
+
+        // Only a verdict on the user's own program has the field "rejected".
+        List<Event> witnessed = deliveryVerdicts.stream()
+                .filter(verdict -> verdict.has("rejected"))
+                .toList();
+        long sentInVain = count(witnessed, "failed", "indeterminateAbsent");
+        if (sentInVain > 0) {
+            lines.add(new StatusLine(Severity.NONE, translator.translate("check.in-vain", sentInVain)));
         }
         return lines;
     }
@@ -316,10 +340,10 @@ final class CheckResults {
         }
         long processedTwice = count(run.verdicts.with("pass", WORD), "saidProcessedTwice");
         if (processedTwice > 0) {
-            sentences.add(describeRepeatedProcessing(processedTwice));
+            sentences.add(translator.translate("check.processed-again", processedTwice));
         }
         if (count(deliveryVerdicts, "equal") > 0) {
-            sentences.add(describeRepeatedWrites(count(deliveryVerdicts, "equal")));
+            sentences.add(translator.translate("check.written-again", count(deliveryVerdicts, "equal")));
         }
         if (hasReplicaOutcome("pass")) {
             sentences.add(translator.translate("check.replicas-match", totalReplicas()));

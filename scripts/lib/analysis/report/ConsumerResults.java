@@ -126,15 +126,7 @@ final class ConsumerResults {
     /** Returns sentences about the inconclusive checks. */
     List<String> caveats() {
         List<Event> inconclusive = verdicts.with("incomplete", PROCESSING, CONSUMERS);
-        if (inconclusive.isEmpty()) {
-            return List.of();
-        }
-
-        Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
-        List<String> caveats = new ArrayList<>();
-        caveats.add(translator.translate("consumers.incomplete"));
-        caveats.addAll(ReportTranslator.joinReasons(reasons));
-        return caveats;
+        return Verdicts.caveat(translator.translate("consumers.incomplete"), inconclusive);
     }
 
     /** Returns a sentence for each type of check, but only if all groups passed all checks. */

@@ -9,12 +9,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The main result of a run in one sentence, with the details that appear below it.
+ * The main result of a run in one sentence, with the details that appear below it. The terminal and the HTML report
+ * both show it.
  *
  * @param explanation sentences that explain the result or, if it needs no explanation, state the impact of the faults
  * @param statusLines the remaining findings
  */
-record Headline(Severity severity, String sentence, List<String> explanation, List<StatusLine> statusLines) {
+public record Headline(Severity severity, String sentence, List<String> explanation, List<StatusLine> statusLines) {
     /** Derives the headline from the run's checks, or from the reason why they didn't run. */
     static Headline of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         if (!run.isChecked()) {
@@ -26,9 +27,40 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
 
         Headline checked = fromChecks(new CheckResults(run, translator), verdictFile, translator);
         if (verdictFile.isPresent() && takesPrecedence(verdictFile.get(), checked)) {
-            return fromVerdictFile(run, verdictFile.get(), translator).withCompletedChecks(checked);
+            return fromVerdictFile(run, verdictFile.get(), translator).withDetails(List.of(), checked.allFindings());
         }
-        return checked;
+
+        // Only the verdict file shows that the scenario has run as planned.
+        return verdictFile.isPresent() ? checked.orAvoidedFailure(run, translator) : checked;
+    }
+
+    /** Derives the headline for a lab that hasn't written its verdict file yet. */
+    static Headline ofCompleted(RunModel run, ReportTranslator translator) {
+        if (!run.isChecked() && !run.expectations.containsValue(false)) {
+            return of(run, Optional.empty(), translator);
+        }
+        return fromChecks(new CheckResults(run, translator), Optional.empty(), translator)
+                .orAvoidedFailure(run, translator);
+    }
+
+    private Headline orAvoidedFailure(RunModel run, ReportTranslator translator) {
+        return new ScenarioResults(run, translator)
+                .describeAvoidedFailure()
+                .filter(avoided -> severity == Severity.PASS && run.unchecked.isEmpty())
+                .map(avoided -> new Headline(severity, avoided, explanation, statusLines))
+                .orElse(this);
+    }
+
+    /** Returns the terminal's last line, followed by a line with the explanation if there is one. */
+    public String toMessage() {
+        String clause = Character.toLowerCase(sentence.charAt(0)) + sentence.substring(1);
+        return (severity.name() + ": " + clause + "\n" + ReportTranslator.paragraph(explanation)).strip();
+    }
+
+    /** Returns the status lines for a terminal whose last line has the given sentence. */
+    public List<String> linesAbove(String lastSentence) {
+        List<StatusLine> lines = sentence.equals(lastSentence) ? statusLines : allFindings();
+        return lines.stream().map(StatusLine::withoutPeriod).distinct().toList();
     }
 
     /** Returns the headline of a run in progress, which lists the results so far but draws no conclusion. */
@@ -65,9 +97,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             List<StatusLine> lines = new ArrayList<>(toStatusLines(Severity.FAIL, allButFirst(failures)));
             lines.addAll(toStatusLines(Severity.INCOMPLETE, caveats));
             lines.addAll(results.statusLines());
-            List<String> explanation = new ArrayList<>(results.explainLoss(verdictFile));
-            explanation.addAll(results.transactionResults.causes());
-            return new Headline(Severity.FAIL, failures.get(0), explanation, lines);
+            return new Headline(Severity.FAIL, failures.get(0), results.explainFailures(verdictFile), lines);
         }
 
         // The verdict file explains an unmet expectation better, and takes precedence later.
@@ -84,12 +114,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             return new Headline(Severity.INCOMPLETE, caveats.get(0), explanation, results.statusLines());
         }
 
-        // Only the verdict file shows that the scenario has run as planned.
         List<StatusLine> lines = results.statusLines();
-        Optional<String> avoided = verdictFile.flatMap(file -> results.scenarioResults.describeAvoidedFailure());
-        if (avoided.isPresent()) {
-            return new Headline(Severity.PASS, avoided.get(), List.of(), lines);
-        }
         return results.isDeliveryChecked()
                 ? new Headline(Severity.PASS, results.describeNoLoss(), List.of(), lines)
                 : new Headline(Severity.PASS, lines.get(0).text(), List.of(), allButFirst(lines));
@@ -128,14 +153,13 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         return new Headline(Severity.NONE, describeAbort(run, step, translator), explanation, List.of());
     }
 
-    /** Adds the results of the checks that completed before the run was aborted. */
-    private Headline withCompletedChecks(Headline checked) {
-        List<StatusLine> lines = new ArrayList<>();
-        if (checked.severity != Severity.PASS) {
-            lines.add(new StatusLine(checked.severity, checked.sentence));
+    /** Returns the lines to show if another sentence, such as the reason for an abort, replaces this one. */
+    private List<StatusLine> allFindings() {
+        List<StatusLine> lines = new ArrayList<>(statusLines);
+        if (severity == Severity.FAIL || severity == Severity.INCOMPLETE) {
+            lines.add(0, new StatusLine(severity, sentence));
         }
-        lines.addAll(checked.statusLines);
-        return new Headline(severity, sentence, explanation, lines);
+        return lines;
     }
 
     private static OptionalInt firstUnfinishedStep(RunModel run) {

@@ -109,8 +109,7 @@ final class ReportHeader {
     private static Html renderStatusLines(List<StatusLine> lines) {
         Html list = Html.of("ul").with("class", "checks");
         for (StatusLine line : lines) {
-            String withoutPeriod = line.text().replaceFirst("\\.$", "");
-            list.add(Html.of("li", withoutPeriod).with("class", line.severity()));
+            list.add(Html.of("li", line.withoutPeriod()).with("class", line.severity()));
         }
         return list;
     }

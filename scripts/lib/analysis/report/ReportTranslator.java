@@ -6,7 +6,6 @@ import java.text.NumberFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import scripts.lib.core.cli.Messages;
 
 /**
@@ -100,12 +99,6 @@ public final class ReportTranslator {
 
         int lastIndex = items.size() - 1;
         return translate("format.and", String.join(", ", items.subList(0, lastIndex)), items.get(lastIndex));
-    }
-
-    /** Joins the distinct reasons for an inconclusive check into one sentence. Without reasons, the list is empty. */
-    static List<String> joinReasons(Stream<?> reasons) {
-        String joined = reasons.map(String::valueOf).distinct().collect(Collectors.joining("; "));
-        return joined.isEmpty() ? List.of() : List.of(capitalize(joined) + ".");
     }
 
     static String capitalize(String text) {

@@ -3,7 +3,7 @@ package scripts.lib.analysis.report;
 import java.util.Locale;
 
 /** The outcome of a headline or status line. The order is from worst to best, and each name is also a CSS class. */
-enum Severity {
+public enum Severity {
     FAIL,
     INCOMPLETE,
     PASS,

@@ -1,6 +1,5 @@
 package scripts.lib.analysis.report;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,14 +47,7 @@ final class TransactionResults {
                 .filter(verdict -> verdict.text("verdict").equals("incomplete")
                         || !verdict.list("incomplete").isEmpty())
                 .toList();
-        if (inconclusive.isEmpty()) {
-            return List.of();
-        }
-
-        List<String> caveats = new ArrayList<>(List.of(translator.translate("check.transactions-incomplete")));
-        caveats.addAll(
-                ReportTranslator.joinReasons(inconclusive.stream().flatMap(each -> each.list("incomplete").stream())));
-        return caveats;
+        return Verdicts.caveat(translator.translate("check.transactions-incomplete"), inconclusive);
     }
 
     /** Returns nothing unless transactions were checked and all of them passed. */

@@ -1,6 +1,5 @@
 package scripts.lib.analysis.report;
 
-import java.util.*;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
@@ -68,6 +66,14 @@ final class Verdicts {
         if (known.size() < MOST) known.put(covered, withReasons(event));
     }
 
+    /** Adds a verdict as the newest one of its check, without replacing or shortening anything. */
+    void append(Check check, Map<String, Object> fields) {
+        Map<Set<String>, Event> known = bySubject.computeIfAbsent(check, c -> new LinkedHashMap<>());
+        Map<String, Object> verdict = new LinkedHashMap<>(fields);
+        verdict.put("ts", Event.instant(known.size()).toString());
+        known.put(Set.of(String.valueOf(known.size())), new Event(verdict));
+    }
+
     /** Returns the fields that are short, why it is incomplete, and why records are lost, if it says that. */
     private static Event withReasons(Event event) {
         Map<String, Object> verdict = event.scalars();
@@ -96,6 +102,20 @@ final class Verdicts {
 
     boolean isEmpty() {
         return bySubject.isEmpty();
+    }
+
+    /** Returns the sentence and the distinct reasons for the inconclusive verdicts, or nothing if there are none. */
+    static List<String> caveat(String sentence, List<Event> inconclusive) {
+        if (inconclusive.isEmpty()) {
+            return List.of();
+        }
+
+        String reasons = inconclusive.stream()
+                .flatMap(verdict -> verdict.list("incomplete").stream())
+                .map(String::valueOf)
+                .distinct()
+                .collect(Collectors.joining("; "));
+        return reasons.isEmpty() ? List.of(sentence) : List.of(sentence, ReportTranslator.capitalize(reasons) + ".");
     }
 
     /** Returns how much of something verdicts have counted. */

@@ -2,11 +2,9 @@ package scripts.lib.experiments.lab;
 
 import java.io.File;
 import java.io.IOException;
-import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
@@ -120,8 +118,7 @@ public final class LabChecks {
         journal.end(meaning(delivery));
         List<ConsumerVerdict> readers = producer.client.checkGroups(connection("check-delivery"));
         if (readers.isEmpty()) return;
-        String groups = readers.stream().map(ConsumerVerdict::group).distinct().collect(Collectors.joining(", "));
-        verdict.readers = new LabGroupResult(groups, readers);
+        verdict.readers = new LabGroupResult(readers);
     }
 
     private void reportUnchecked(String ledgerName) throws IOException {
@@ -183,7 +180,7 @@ public final class LabChecks {
     }
 
     private void checkConsumers(LabConsumers consumers) throws Exception {
-        if (consumers.own().isPresent()) checkGroup(consumers.own().get(), consumers.name());
+        if (consumers.own().isPresent()) checkGroup(consumers.own().get());
         else checkProcessing();
     }
 
@@ -205,7 +202,7 @@ public final class LabChecks {
     }
 
     /** Checks a group of the user's own: what it committed, and whether it was delivered that. */
-    private void checkGroup(UserGroup own, String group) throws Exception {
+    private void checkGroup(UserGroup own) throws Exception {
         journal.begin(journal.text("check-group.title"), "check-delivery consumers.jsonl");
         journal.ask("check-group.question");
         List<Verdict<?>> verdicts = new ArrayList<>(own.check(connection("check-delivery"), journal.powerCuts.worst()));
@@ -217,7 +214,7 @@ public final class LabChecks {
                 written.warnings(journal.words).forEach(journal::line);
             }
         }
-        verdict.group = new LabGroupResult(group, verdicts);
+        verdict.group = new LabGroupResult(verdicts);
         checkTransactions("consumers.jsonl");
         reportUnchecked("consumers.jsonl");
         String meaning = journal.text("check-group." + verdict.group.explanationKey());

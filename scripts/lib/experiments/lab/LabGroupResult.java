@@ -2,11 +2,7 @@ package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import scripts.lib.checks.delivery.ConsumerAnomaly;
-import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryVerdict;
-import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
@@ -18,10 +14,9 @@ import scripts.lib.core.events.EventFields;
  * The result of checking a consumer group. The built-in group logs the records that it processes. For the user's group,
  * the witness proxy logs the delivered records and the committed offsets.
  *
- * @param group the group ID
  * @param verdicts the verdicts on the group, and on any records that the same program produced
  */
-record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
+record LabGroupResult(List<? extends Verdict<?>> verdicts) {
     /** The check passed, including the comparison with the records that the program reported as processed. */
     private static final String ALL_REPORTED_KEY = "said";
 
@@ -35,7 +30,7 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     private static final String OUTPUT_KEY = "output";
 
     static LabGroupResult of(ProcessingVerdict processing) {
-        return new LabGroupResult(processing.head().group(), List.of(processing));
+        return new LabGroupResult(List.of(processing));
     }
 
     /** Returns the worst verdict, which is "pass", "incomplete" or "fail". */
@@ -47,22 +42,14 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         return verdict().equals("fail");
     }
 
-    /** Returns the lab's final line for a failed group check. */
-    String failureMessage(Messages messages, Path ledger, CheckAdvice advice) {
-        if (explanationKey().equals(UNREPORTED_KEY)) {
-            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED)) + "\n"
-                    + messages.text("verdict.commit-later");
-        }
-        if (explanationKey().equals(REPEATED_KEY)) {
-            return messages.text("verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE));
-        }
-        if (verdicts.get(0) instanceof ProcessingVerdict) {
-            String failure = messages.text("verdict.fail-processing");
-            return advice.appendTo(failure, messages, "verdict.see-records", "check-processing", ledger);
+    /** Appends the command that repeats the failed check, unless that check also needs the program's output. */
+    String withAdvice(String failure, Messages messages, Path ledger, CheckAdvice advice) {
+        if (List.of(UNREPORTED_KEY, REPEATED_KEY).contains(explanationKey())) {
+            return failure;
         }
 
-        String failure = (messages.text("verdict.fail-group") + "\n" + describeFailureCauses(messages)).strip();
-        return advice.appendTo(failure, messages, "verdict.see-records", "check-delivery", ledger);
+        String command = verdicts.get(0) instanceof ProcessingVerdict ? "check-processing" : "check-delivery";
+        return advice.appendTo(failure, messages, "verdict.see-records", command, ledger);
     }
 
     /** Returns the key suffix of the message that explains the result in the notebook. */
@@ -94,14 +81,6 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         return hasUnreported ? UNREPORTED_KEY : REPEATED_KEY;
     }
 
-    private long countReported(ReportedAnomaly anomaly) {
-        return verdicts.stream()
-                .filter(ReportedVerdict.class::isInstance)
-                .map(ReportedVerdict.class::cast)
-                .mapToLong(verdict -> verdict.count(anomaly))
-                .sum();
-    }
-
     /** Explains why records that the program produced were lost. Returns an empty string if no cause is known. */
     String describeFailureCauses(Messages messages) {
         List<DeliveryVerdict> produced = verdicts.stream()
@@ -109,43 +88,6 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
                 .map(DeliveryVerdict.class::cast)
                 .toList();
         return new LabDelivery(produced).describeFailureCauses(messages);
-    }
-
-    /** Returns the reasons why the check is inconclusive. */
-    List<String> incompleteReasons() {
-        return verdicts.stream()
-                .flatMap(verdict -> verdict.incomplete().stream())
-                .toList();
-    }
-
-    /** Formats the counts for the lab's final line. */
-    String describeCounts(Messages messages) {
-        return verdicts.stream()
-                .map(verdict -> describeVerdict(verdict, messages))
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
-    }
-
-    private static String describeVerdict(Verdict<?> verdict, Messages messages) {
-        if (verdict instanceof ProcessingVerdict processing) {
-            return messages.text(
-                    "verdict.processing",
-                    processing.counts().processed(),
-                    processing.count(ProcessingAnomaly.SKIPPED),
-                    processing.count(ProcessingAnomaly.TWICE));
-        }
-        if (verdict instanceof ConsumerVerdict consumers) {
-            long skipped = consumers.count(ConsumerAnomaly.SKIPPED);
-            return messages.text("verdict.group", consumers.committed(), skipped);
-        }
-        if (verdict instanceof ReportedVerdict reported) {
-            return messages.text(
-                    "verdict.processed", reported.reportedCount(), reported.count(ReportedAnomaly.PROCESSED_TWICE));
-        }
-        if (verdict instanceof DeliveryVerdict written) {
-            return LabDelivery.describeOutput(messages, written);
-        }
-        return "";
     }
 
     /** Adds the result to verdict.json. */

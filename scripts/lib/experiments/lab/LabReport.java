@@ -1,8 +1,6 @@
 package scripts.lib.experiments.lab;
 
-import java.io.*;
 import java.io.IOException;
-import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +74,7 @@ public final class LabReport extends RunReport {
                 + journal.text("ended.run", folder) + "\n"
                 + journal.text("ended.page", folder.file("report.html")) + "\n"
                 + printable(lastLine);
-        List<String> checks = verdict.checks(journal.words, !isTerminal).stream()
+        List<String> checks = verdict.headline(journal.words).linesAbove(end.sentence()).stream()
                 .map(Cli::printable)
                 .toList();
         if (isTerminal) {
@@ -88,6 +86,9 @@ public final class LabReport extends RunReport {
         String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
         common.out.printf(Locale.ROOT, "%n%s%n", table);
         checks.forEach(common.out::println);
+        if (verdict.delivery != null) {
+            common.out.println(LabSummary.describeLongestStall(journal.words, verdict.sent));
+        }
         ending.lines().forEach(common.out::println);
         if (common.out.checkError()) { // nobody reads the pipe any more
             ending.lines().forEach(line -> common.say("%s", line));

@@ -150,6 +150,7 @@ public final class LabRun extends RecordedRun {
 
         ProgramCommand userProducer = choice.userProducer();
         ProgramCommand userGroup = choice.userGroup();
+        verdict.scenarioName = scenario.name;
         verdict.isGroupOwn = userGroup != null;
         if (userGroup != null) {
             scenario.requireNoMembers(words);

@@ -1,11 +1,15 @@
 package scripts.lib.experiments.lab;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import scripts.ResilientProducer;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.analysis.report.Incident;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * Formats the summary that a terminal shows at the end of a run. It has one line per check, and a bar chart of the
@@ -13,6 +17,9 @@ import scripts.lib.core.cli.Messages;
  */
 final class LabSummary {
     private static final String INDENT = "  ";
+
+    /** A partition's stall is reported separately if it exceeds the topic's stall by more than this margin. */
+    private static final Duration PARTITION_STALL_MARGIN = Duration.ofSeconds(1);
 
     private final OutageChart chart;
 
@@ -33,6 +40,21 @@ final class LabSummary {
             }
         }
         return String.join("", paragraphs);
+    }
+
+    /** Returns the line that replaces the chart if the output isn't a terminal. */
+    static String describeLongestStall(Messages messages, ResilientProducer.Summary summary) {
+        Duration topicStall = summary.longestGap().length();
+        Duration partitionStall = summary.partitionGaps().stream()
+                .map(ResilientProducer.Gap::length)
+                .max(Comparator.naturalOrder())
+                .orElse(topicStall);
+
+        String text = messages.text("verdict.gap", LabJournal.seconds(topicStall));
+        if (partitionStall.minus(topicStall).compareTo(PARTITION_STALL_MARGIN) > 0) {
+            return text + " " + messages.text("verdict.partition-gap", LabJournal.seconds(partitionStall));
+        }
+        return text;
     }
 
     private static List<OutageChart.Bar> bars(List<Incident> incidents, Predicate<Incident> isIncluded) {

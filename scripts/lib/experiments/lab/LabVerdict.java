@@ -1,7 +1,6 @@
 package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
-import java.util.*;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -9,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import scripts.ResilientProducer;
+import scripts.lib.analysis.report.CompletedChecks;
+import scripts.lib.analysis.report.Headline;
 import scripts.lib.analysis.report.RunAdvice;
+import scripts.lib.analysis.report.Severity;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.DeliveryTestCases;
@@ -20,7 +21,6 @@ import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.LoadVerdict;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.replicas.ReplicaVerdict;
-import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
@@ -49,6 +49,8 @@ public final class LabVerdict extends RunVerdict {
 
     /** Sentences about the traffic of the user's programs that no check covers. */
     final Set<String> unchecked = new LinkedHashSet<>();
+
+    String scenarioName = "";
 
     public CheckAdvice checkAdvice = CheckAdvice.SHOWN;
 
@@ -175,73 +177,51 @@ public final class LabVerdict extends RunVerdict {
         if (exitCode() == Cli.OK && !answers.isEmpty()) {
             return words.text("verdict.solved", answers.size());
         }
-        if (exitCode() == Cli.OK) {
-            return words.text(unchecked.isEmpty() ? "verdict.pass" : "verdict.pass-unchecked");
-        }
-        if (hasFailed()) {
-            return describeFailure(words, folder);
-        }
         if (exitCode() == Cli.MISSED) {
             return words.text("verdict.gave-up") + "\n" + String.join(" ", failures);
         }
-        return delivery.acknowledged() == 0
-                ? words.text("verdict.nothing")
-                : words.text("verdict.incomplete") + "\n" + unproved().strip();
-    }
 
-    private String describeFailure(Messages words, LabFolder folder) {
-        if (isMostlyOfLoad() || (delivery != null && delivery.hasFailed())) {
-            Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
-            String failure = ("FAIL: " + found(words) + ".\n" + reasons(words)).strip();
+        Headline headline = headline(words);
+        if (hasFailed()) {
             String solved =
                     answers.isEmpty() ? "" : "\n" + words.text("mystery.means", rightAnswers(), gradedAnswers());
-            return checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger) + solved;
-        }
-        for (TransactionVerdict result : transactions) {
-            if (result.exitCode() == Cli.ANOMALY) {
-                return words.text("verdict.fail-transactions", result.describeFailure(words)) + "\n"
-                        + result.describeCauses(words);
-            }
+            return withDetails(headline.toMessage(), words, folder) + solved;
         }
 
-        if (word != null && word.hasOnlyDuplicates()) {
-            return words.text("verdict.fail-stored-twice", word.count(ReportedAnomaly.MORE_OFTEN));
-        }
-        if (word != null && word.exitCode() == Cli.ANOMALY) {
-            return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED));
-        }
-        if (readers != null && readers.hasFailed()) {
-            return readers.failureMessage(words, folder.file("ledger.jsonl"), checkAdvice);
-        }
-        if (group != null && group.hasFailed()) {
-            return group.failureMessage(words, folder.file("consumers.jsonl"), checkAdvice);
-        }
-
-        Optional<ScenarioExpectations.Result> unmet = firstUnmetExpectation();
-        if (unmet.isPresent()) {
-            return words.text("verdict.fail-expectation", unmet.get().condition()) + "\n"
-                    + unmet.get().describe();
-        }
-        String failure = words.text("verdict.replicas", replicas.same(), replicas.replicas());
-        return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
+        // The headline knows only the checks that ran, so it can't tell that one is missing.
+        boolean lacksCheck = exitCode() != Cli.OK && headline.severity() != Severity.INCOMPLETE;
+        return lacksCheck ? words.text("verdict.incomplete") : headline.toMessage();
     }
 
-    /** Returns why records are lost, of the producer and of the load: each reason once, where both have one topic. */
-    private String reasons(Messages words) {
-        List<Diagnosis> ofLoad = load == null ? List.of() : load.reasons();
-        if (delivery == null) return Diagnosis.describe(ofLoad, words);
-        if (delivery.verdicts().size() > 1) {
-            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + describeCauses(ofLoad, words);
-            return delivery.describeFailureCauses(words) + reasons;
+    /** Returns the results of the checks so far, as the HTML report shows them. */
+    Headline headline(Messages words) {
+        CompletedChecks checks = new CompletedChecks(scenarioName, unchecked);
+        verdicts().forEach(checks::add);
+        if (replicas != null) {
+            checks.add(replicas);
         }
-        Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
-        List<Diagnosis> causes = Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream()));
+        expectations.forEach(result -> checks.addExpectation(result.condition(), result.isMet()));
+        return checks.headline(words.language);
+    }
 
-        // The last line already has the number.
-        boolean explainsAll = causes.size() == 1
-                && causes.get(0).explainsLoss()
-                && causes.get(0).records() == totalLost();
-        return explainsAll ? causes.get(0).describeWithoutCount(words) : describeCauses(causes, words);
+    /** Appends the command that shows the details of a failure, or the explanation of an unmet expectation. */
+    private String withDetails(String failure, Messages words, LabFolder folder) {
+        if (isMostlyOfLoad() || (delivery != null && delivery.hasFailed())) {
+            Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
+            return checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger);
+        }
+        if (readers != null && readers.hasFailed()) {
+            return readers.withAdvice(failure, words, folder.file("ledger.jsonl"), checkAdvice);
+        }
+        if (group != null && group.hasFailed()) {
+            return group.withAdvice(failure, words, folder.file("consumers.jsonl"), checkAdvice);
+        }
+        if (replicas != null && replicas.exitCode() == Cli.ANOMALY) {
+            return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
+        }
+        return firstUnmetExpectation()
+                .map(unmet -> failure + "\n" + unmet.describe())
+                .orElse(failure);
     }
 
     /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
@@ -262,68 +242,8 @@ public final class LabVerdict extends RunVerdict {
         return !isOfProgram && load.lost() > lost;
     }
 
-    /** Returns the main thing that is proved wrong with what was written. */
-    private String found(Messages words) {
-        long lost = totalLost();
-        if (lost > 0) return lost == 1 ? words.text("verdict.lost-one") : words.text("verdict.lost", lost);
-        boolean areCopies = delivery.failedAnomalies().equals(Set.of(Anomaly.DUPLICATE));
-        return areCopies
-                ? words.text("verdict.duplicated", delivery.count(Anomaly.DUPLICATE))
-                : words.text("verdict.different");
-    }
-
     long totalLost() {
         return (delivery == null ? 0 : delivery.count(Anomaly.LOST)) + (load == null ? 0 : load.lost());
-    }
-
-    /**
-     * Returns a line for each check.
-     *
-     * @param showsStall false if a chart shows the stalls
-     */
-    List<String> checks(Messages words, boolean showsStall) {
-        List<String> checks = ofClients(words, showsStall);
-        if (replicas != null) checks.add(words.text("verdict.same", replicas.same(), replicas.replicas()));
-        return checks;
-    }
-
-    private List<String> ofClients(Messages words, boolean showsStall) {
-        List<String> counts = new ArrayList<>();
-        for (TransactionVerdict result : transactions) {
-            String failure = result.exitCode() == Cli.ANOMALY ? "; " + result.describeFailure(words) : "";
-            counts.add(words.text("verdict.transactions", result.transactions(), result.committed()) + failure);
-        }
-        if (delivery != null) {
-            String line =
-                    delivery.describeCounts(words, topic, Optional.of(sent).filter(summary -> showsStall));
-            boolean isSecondProducer = !transactions.isEmpty() && program.isEmpty() && !isGroupOwn;
-            counts.add(isSecondProducer ? words.text("verdict.ordinary", line) : line);
-        }
-        if (readers != null) counts.add(readers.describeCounts(words));
-        if (group != null) counts.add(group.describeCounts(words));
-        if (load != null) {
-            counts.add(words.text(
-                    "verdict.load", load.counts().found(), load.counts().acknowledged()));
-        }
-        return counts;
-    }
-
-    /** Returns why not all of it is proved, as the checks say, and of what. */
-    private String unproved() {
-        StringBuilder reasons = new StringBuilder();
-        delivery.incompleteReasons().forEach(why -> reasons.append(" Topic " + why + "."));
-        transactions.forEach(
-                result -> result.incomplete().forEach(why -> reasons.append(" Transactions: " + why + ".")));
-        if (word != null) word.incomplete().forEach(why -> reasons.append(" Producer: " + why + "."));
-        if (readers != null)
-            readers.incompleteReasons().forEach(why -> reasons.append(" Group " + readers.group() + ": " + why + "."));
-        group.incompleteReasons().forEach(why -> reasons.append(" Group " + group.group() + ": " + why + "."));
-        load.incomplete().forEach(why -> reasons.append(" Topic " + loadTopic + ": " + why + "."));
-        if (replicas != null && replicas.exitCode() == Cli.INCOMPLETE) {
-            reasons.append(" The replica check is incomplete, with " + replicas.same() + " of " + replicas.replicas()
-                    + " replicas confirmed as identical.");
-        }
-        return reasons.toString();
     }
 
     // ---- For a build server ----

@@ -57,7 +57,7 @@ class CheckResultsTest {
         assertHeadline(
                 Severity.FAIL,
                 "40 acknowledged records were lost.",
-                "The producer used acks=1, so the leader acknowledged each record without waiting for it to be"
+                "audit: The producer used acks=1, so the leader acknowledged each record without waiting for it to be"
                         + " replicated. Set acks=all. 40 of 200 records lost in audit and orders");
     }
 
@@ -72,6 +72,32 @@ class CheckResultsTest {
         assertEquals(Severity.INCOMPLETE, headline.severity());
         assertEquals("Some transactions couldn't be checked.", headline.sentence());
         assertTrue(headline.explanation().toString().contains("a-0 has no leader"), "" + headline.explanation());
+    }
+
+    @Test
+    void givesNoAdviceOnCommitsIfOnlyTheRepeatsMayHaveFailed() {
+        run.event(0, "witness", "said-verdict", "verdict", "fail", "group", "g", "said", 9)
+                .with("committedNotProcessed", 2, "saidProcessedTwice", 3, "incomplete", List.of("output is buffered"));
+
+        assertHeadline(
+                Severity.FAIL,
+                "The consumer group committed offsets for 2 records that the program didn't report as processed. The"
+                        + " program reported 3 records as processed more than once.",
+                "");
+    }
+
+    @Test
+    void explainsDuplicatesAndCountsWritesThatWereNeverStored() {
+        Map<String, Object> reason = Map.of("cause", "sent-again", "records", 2);
+        addDeliveryVerdict("fail", "a", 100, 0)
+                .with("duplicates", 2, "reasons", List.of(reason), "rejected", 1, "failed", 1);
+
+        Headline headline = summarize(run.toLiveRun()).headline();
+
+        assertTrue(headline.toMessage().contains("idempoten"), headline.toMessage());
+        assertEquals(
+                List.of("100 of 100 records found in a", "1 other record was sent but neither acknowledged nor stored"),
+                headline.linesAbove(headline.sentence()));
     }
 
     @Test

@@ -35,8 +35,10 @@ class LabReportTest {
 
         String output = stdout.toString();
         List<String> lines = output.strip().lines().toList();
-        assertEquals("PASS: no acknowledged record was lost or skipped.", lines.get(lines.size() - 1));
-        assertTrue(lines.contains("  group: 982 processed, 0 skipped, 0 repeated"), output);
+        assertEquals(
+                "PASS: nothing was lost. All 1,000,982 acknowledged records are in the log.",
+                lines.get(lines.size() - 1));
+        assertTrue(lines.contains("  The consumers didn't skip any records or process any twice"), output);
 
         List<String> bars = lines.stream()
                 .filter(line -> line.matches("  \\d kill node .*"))

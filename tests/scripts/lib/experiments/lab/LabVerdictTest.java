@@ -48,6 +48,7 @@ import scripts.lib.experiments.engine.LabAlarm;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
+import scripts.lib.experiments.engine.ScenarioExpectations;
 import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
@@ -101,7 +102,8 @@ class LabVerdictTest {
                 "FAIL: 3 acknowledged records were lost. Run `./jbang check-delivery "
                         + directory.resolve("ledger.jsonl") + "` to see the affected partitions and offsets.",
                 finalLine());
-        assertEquals("producer: 10 acknowledged, 3 lost, 0 duplicated, max stall 4.25 s", counts());
+        assertEquals("3 of 10 records lost in critical_data", counts());
+        assertEquals("Producer: max stall 4.25 s", LabSummary.describeLongestStall(EN, verdict.sent));
         assertEquals("fail", verdictJson("classic").get("verdict"));
     }
 
@@ -138,7 +140,7 @@ class LabVerdictTest {
                 "{\"ledger\":3,\"run\":\"r\",\"consumer\":1,\"client\":\"c\"}\n{\"end\":true,\"consumers\":1}\n");
         ProgramCommand command = new ProgramCommand("--consumer-command", "cat");
         var group = new UserGroup(null, command, "critical_data", "lab", ledger, directory.resolve("consumers.log"));
-        verdict.group = new LabGroupResult("lab", group.check(common, PowerLoss.HARMLESS));
+        verdict.group = new LabGroupResult(group.check(common, PowerLoss.HARMLESS));
         verdict.load = PlantedVerdicts.load("test_topic");
 
         verdict.delivery = deliveryWithLoss("critical_data", 3);
@@ -146,10 +148,9 @@ class LabVerdictTest {
 
         verdict.delivery = deliveryWithLoss("critical_data", 0);
         assertEquals(Cli.INCOMPLETE, verdict.exitCode());
-        assertTrue(
-                finalLine()
-                        .endsWith(" Group lab: the group committed no offsets, so the check can't detect skipped"
-                                + " records."),
+        assertEquals(
+                "INCOMPLETE: the consumer check was inconclusive. The group committed no offsets, so the check can't"
+                        + " detect skipped records. No lost records were found.",
                 finalLine());
     }
 
@@ -159,13 +160,15 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("critical_data", 0);
         verdict.load = PlantedVerdicts.load("test_topic");
 
-        verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(0)));
+        verdict.group = new LabGroupResult(List.of(allDelivered(), reportedAsProcessedExcept(0)));
         assertEquals(List.of("said", Cli.OK), List.of(verdict.group.explanationKey(), verdict.exitCode()), finalLine());
 
-        verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(4)));
+        verdict.group = new LabGroupResult(List.of(allDelivered(), reportedAsProcessedExcept(4)));
         assertEquals(List.of("unsaid", Cli.ANOMALY), List.of(verdict.group.explanationKey(), verdict.exitCode()));
-        String expectedStart = "FAIL: your consumers committed 4 records that they didn't report as processed.";
-        assertTrue(finalLine().startsWith(expectedStart), finalLine());
+        assertEquals(
+                "FAIL: the consumer group committed offsets for 4 records that the program didn't report as processed."
+                        + " Commit a record only after processing it.",
+                finalLine());
     }
 
     @Test
@@ -181,7 +184,7 @@ class LabVerdictTest {
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
 
         verdict.load = PlantedVerdicts.load("test_topic");
-        assertTrue(finalLine().startsWith("FAIL: an acknowledged record was lost."), finalLine());
+        assertTrue(finalLine().startsWith("FAIL: 1 acknowledged record was lost."), finalLine());
         assertTrue(finalLine().endsWith("/ledger.jsonl` to see the affected partitions and offsets."), finalLine());
     }
 
@@ -212,8 +215,7 @@ class LabVerdictTest {
 
         String reason = "990 acknowledged records were lost. With acks=1, the leader acknowledges a record without"
                 + " waiting for it to be replicated.";
-        String expectedCounts = "producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
-                + " (critical_data): 1000 acknowledged, 0 lost, 0 duplicated, max stall 4.25 s; load";
+        String expectedCounts = "990 of 2,000 records lost in audit and critical_data; Load";
         String expectedEnd = " audit: " + reason + " Set acks=all. test_topic: " + reason.replace("990", "20,000")
                 + " Set acks=all." + advice("ledger.jsonl");
         assertTrue(counts().contains(expectedCounts), counts());
@@ -250,20 +252,19 @@ class LabVerdictTest {
     void failsIfUserProducerAlsoConsumesAndSkipsRecords() throws Exception {
         verdict.delivery = deliveryWithLoss("critical_data", 0);
         verdict.readers =
-                new LabGroupResult("billing", List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
+                new LabGroupResult(List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
-        assertTrue(finalLine().startsWith("FAIL: your consumers failed the consumer group check."), finalLine());
-        assertTrue(counts().contains("105 skipped"), counts());
+        assertTrue(finalLine().startsWith("FAIL: the consumers skipped 105 records."), finalLine());
     }
 
     @Test
     void explainsLossOfRecordsThatUserConsumersProduced() {
         verdict.group = new LabGroupResult(
-                "lab", List.of(PlantedVerdicts.load("any"), PlantedVerdicts.witnessed("output", Map.of("1", 5L))));
+                List.of(PlantedVerdicts.load("any"), PlantedVerdicts.witnessed("output", Map.of("1", 5L))));
 
-        String expectedEnd = " 5 acknowledged records were lost. With acks=1, the leader acknowledges a record without"
-                + " waiting for it to be replicated. Set acks=all.";
+        String expectedEnd = " 5 acknowledged records were lost. The producer used acks=1, so the leader acknowledged"
+                + " each record without waiting for it to be replicated. Set acks=all.";
         assertTrue(finalLine().contains(expectedEnd + " Run `./jbang check-delivery "), finalLine());
     }
 
@@ -399,7 +400,7 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("audit", 3);
         verdict.load = PlantedVerdicts.load("test_topic");
 
-        assertTrue(counts().startsWith("producer (audit): 10 acknowledged, 3 lost"), counts());
+        assertTrue(counts().startsWith("3 of 10 records lost in audit"), counts());
         Map<String, Object> json = verdictJson("classic");
         assertEquals(List.of("audit", 3), List.of(json.get("topic"), json.get("totalLost")));
     }
@@ -410,9 +411,33 @@ class LabVerdictTest {
         var topicGap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4140));
         var partitionGap = new ResilientProducer.Gap(3, GAP_START, Duration.ofMillis(70_190));
         verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
-        verdict.delivery = deliveryWithLoss("critical_data", 1);
 
-        assertTrue(counts().contains("max stall 4.14 s (70.19 s on one partition)"), counts());
+        assertEquals(
+                "Producer: max stall 4.14 s (70.19 s on one partition)",
+                LabSummary.describeLongestStall(EN, verdict.sent));
+    }
+
+    @Test
+    void missingCheckPreventsPass() {
+        verdict.delivery = deliveryWithLoss("critical_data", 0);
+
+        assertEquals("INCOMPLETE: at least one check was inconclusive.", finalLine());
+    }
+
+    @Test
+    void unmetExpectationFailsEvenIfNoCheckRan() {
+        verdict.expectations = List.of(new ScenarioExpectations.Result("epoch changed", false, "It is 7.", "Why."));
+
+        assertEquals("FAIL: the expectation 'epoch changed' wasn't met. It is 7. Why.", finalLine());
+    }
+
+    @Test
+    void listsFailureIfTheLastLineIsAboutSomethingElse() {
+        verdict.readers = new LabGroupResult(List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
+
+        assertEquals(
+                List.of("The consumers skipped 105 records"),
+                verdict.headline(EN).linesAbove("Interrupted."));
     }
 
     private static LabDelivery deliveryWithLoss(String topic, long lostRecords) {
@@ -452,7 +477,7 @@ class LabVerdictTest {
     }
 
     private String counts() {
-        return String.join("; ", verdict.checks(EN, true));
+        return String.join("; ", verdict.headline(EN).linesAbove(end("classic").sentence()));
     }
 
     private String advice(String ledger) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,46 @@ class RunOutputConsistencyTest {
     }
 
     @Test
+    void terminalAndReportUseTheSameWords() throws Exception {
+        for (Outputs outputs : outputsByRun.values()) {
+            if (!outputs.fixture.isCompleted()) {
+                continue;
+            }
+
+            String html = outputs.read("report.html");
+            List<String> terminal = outputs.stdout.toString().lines().toList();
+            String lastSentence = new LabVerdict.End("", outputs.finalLine(), Duration.ZERO).sentence();
+            assertEquals(List.of(lastSentence), findAll("<h1>([^<]*)</h1>", html));
+
+            // Without a cause, the report describes the stalls, which the terminal shows as a table or chart.
+            if (outputs.fixture.totalLost > 0) {
+                assertTrue(terminal.containsAll(findAll("</h1><p>([^<]+)</p>", html)), outputs.stdout.toString());
+            }
+
+            List<String> checks =
+                    outputs.fixture.verdict.headline(outputs.messages).linesAbove(lastSentence);
+            List<String> reportLines = findAll("<li class=\"\\w+\">([^<]*)</li>", html);
+            assertTrue(checks.size() >= 2 && terminal.containsAll(checks), outputs.stdout.toString());
+            assertEquals(checks, reportLines.subList(0, checks.size()));
+        }
+
+        assertEquals(
+                "PASS: the late abort had no effect on the next transaction.",
+                outputsByRun.get("known failure").finalLine());
+        assertEquals(
+                "PASS: no acknowledged record was lost, but some traffic wasn't checked.",
+                outputsByRun.get("unchecked").finalLine());
+    }
+
+    private static List<String> findAll(String regex, String html) {
+        return Pattern.compile(regex)
+                .matcher(html)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @Test
     void allOutputsShowLostRecordsAndAdvice() throws Exception {
         for (Outputs outputs : outputsByRun.values()) {
             Fixture fixture = outputs.fixture;
@@ -132,8 +173,8 @@ class RunOutputConsistencyTest {
     void allOutputsShowRecordsWronglyReportedAsStored() throws Exception {
         Map<String, String> texts = outputsByRun.get("program's word").normalizedTexts();
 
-        assertTrue(texts.get("terminal").contains("the log is missing 7 records that your program reported as stored"));
-        assertTrue(texts.get("notebook").contains("the log is missing 7 records that your program reported as stored"));
+        assertTrue(texts.get("terminal").contains("the log is missing 7 records that the program reported as stored"));
+        assertTrue(texts.get("notebook").contains("the log is missing 7 records that the program reported as stored"));
         assertTrue(texts.get("report").contains("The log is missing 7 records that the program reported as stored."));
         assertTrue(texts.get("JUnit").contains("7 reported IDs aren't in critical_data"));
     }
@@ -324,6 +365,16 @@ class RunOutputConsistencyTest {
         Fixture wronglyReported = completed(nodeKilled("en"), 0, 0, "");
         wronglyReported.verdict.word = reportedButNotStored(7);
         fixtures.put("program's word", wronglyReported);
+
+        Fixture knownFailure = completed(nodeKilled("en"), 0, 0, "");
+        knownFailure.run.event(100, "lab", "experiment", "scenario", "late-abort", "nodes", 3, "controllers", 0);
+        knownFailure.verdict.scenarioName = "late-abort";
+        fixtures.put("known failure", knownFailure);
+
+        Fixture unchecked = completed(nodeKilled("en"), 0, 0, "");
+        unchecked.run.event(100, "check", "unchecked", "text", "A share group wasn't checked.");
+        unchecked.verdict.unchecked.add("A share group wasn't checked.");
+        fixtures.put("unchecked", unchecked);
 
         fixtures.put("stuck later", completed(nodeKilled("en").ack(0, 80, 120), 0, 0, ""));
         fixtures.put("interrupted", aborted("ended.interrupted", 3));

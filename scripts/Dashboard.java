@@ -117,38 +117,13 @@ public class Dashboard implements Callable<Integer> {
 
     // ---- Each watch has its own thread, so that a slow request delays no other ----
 
-    private interface Watch {
-        void run() throws Exception;
-    }
-
-    /** Watches as long as the dashboard runs, again after each failure: a cluster that is not there yet may come. */
-    private void watch(String name, Duration pause, Watch watch) {
-        LivePage.daemon(name, () -> {
-                    try {
-                        repeat(pause, watch);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                })
-                .start();
-    }
-
-    private void repeat(Duration pause, Watch watch) throws InterruptedException {
-        String lastProblem = "";
-        while (true) {
-            try {
-                watch.run();
-            } catch (Exception e) {
-                String problem = String.valueOf(e.getMessage());
-                if (common.verbose && !problem.equals(lastProblem)) {
-                    common.say(
-                            "The dashboard can't monitor the %s: %s",
-                            Thread.currentThread().getName(), problem);
-                }
-                lastProblem = problem;
+    private void watch(String name, Duration pause, LiveCluster.Poll poll) {
+        Consumer<String> warn = problem -> {
+            if (common.verbose) {
+                common.say("The dashboard can't monitor the %s: %s", name, problem);
             }
-            Thread.sleep(pause.toMillis());
-        }
+        };
+        LivePage.daemon(name, () -> LiveCluster.repeat(pause, poll, warn)).start();
     }
 
     private void watchCluster(ReportRun run) throws Exception {

@@ -109,7 +109,7 @@ public record ClusterOverview(
         return leader == null || leader.isEmpty() ? null : leader.id();
     }
 
-    private static List<Integer> ids(List<Node> nodes) {
+    static List<Integer> ids(List<Node> nodes) {
         return nodes.stream().map(Node::id).toList();
     }
 }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.WatchIsr;
@@ -57,28 +56,23 @@ public final class ClusterView {
     /** Returns an event for each partition that has another leader than before, which is no change to watch-isr. */
     public List<Map<String, Object>> leaderChanges(WatchIsr.Snapshot seen) {
         List<Map<String, Object>> changes = new ArrayList<>();
-        if (seen.alive()) {
-            seen.topics()
-                    .forEach((topic, partitions) -> partitions.forEach(partition -> {
-                        int leader = leader(partition);
-                        Integer before = leaders.put(topic + "-" + partition.partition(), leader);
-                        if (!Objects.equals(before, leader)) changes.add(leaderChange(topic, partition));
-                    }));
+        if (!seen.alive()) {
+            return changes;
         }
+
+        seen.topics().forEach((topic, partitions) -> {
+            for (TopicPartitionInfo partition : partitions) {
+                int id = partition.partition();
+                int leader = partition.leader() == null ? -1 : partition.leader().id();
+                if (!Objects.equals(leaders.put(topic + "-" + id, leader), leader)) {
+                    List<Integer> isr = ClusterOverview.ids(partition.isr());
+                    List<Integer> replicas = ClusterOverview.ids(partition.replicas());
+                    changes.add(Cli.newEvent(
+                            "dashboard", new LeaderEvent(topic, id, leader, LeaderEvent.UNKNOWN_EPOCH, isr, replicas)));
+                }
+            }
+        });
         return changes;
-    }
-
-    private static int leader(TopicPartitionInfo partition) {
-        return partition.leader() == null ? -1 : partition.leader().id();
-    }
-
-    private static Map<String, Object> leaderChange(String topic, TopicPartitionInfo partition) {
-        List<Integer> isr = partition.isr().stream().map(Node::id).toList();
-        List<Integer> replicas = partition.replicas().stream().map(Node::id).toList();
-        return Cli.newEvent(
-                "dashboard",
-                new LeaderEvent(
-                        topic, partition.partition(), leader(partition), LeaderEvent.UNKNOWN_EPOCH, isr, replicas));
     }
 
     /** Returns the cluster as the page gets it. */

@@ -4,14 +4,14 @@ import java.time.Instant;
 import scripts.lib.core.events.Event;
 
 /** What an {@code isr} event says of all replicas at one moment. */
-record IsrState(long inSync, long replicas, long underReplicated, Online online, long frozenSince, long brokers) {
-    /** Partitions that have a leader, of how many. */
-    record Online(long partitions, long of) {
-        boolean isAll() {
-            return partitions == of;
-        }
-    }
-
+record IsrState(
+        long inSync,
+        long replicas,
+        long underReplicated,
+        long online,
+        long partitions,
+        long frozenSince,
+        long brokers) {
     /**
      * Reads an event. Frozen metadata is of a moment of which watch-isr says more after a space; 0: it is not frozen.
      */
@@ -20,7 +20,8 @@ record IsrState(long inSync, long replicas, long underReplicated, Online online,
                 event.whole("inSync"),
                 event.whole("replicas"),
                 event.whole("underReplicated"),
-                new Online(event.whole("online"), event.whole("partitions")),
+                event.whole("online"),
+                event.whole("partitions"),
                 frozenSince(event),
                 brokers(event));
     }
@@ -47,6 +48,6 @@ record IsrState(long inSync, long replicas, long underReplicated, Online online,
 
     /** Orders states from bad to good: an offline partition counts more than any number of replicas. */
     long goodness() {
-        return inSync - 1_000_000 * (online.of() - online.partitions());
+        return inSync - 1_000_000 * (partitions - online);
     }
 }

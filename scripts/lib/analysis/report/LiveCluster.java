@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.FindController;
@@ -27,8 +28,38 @@ public final class LiveCluster {
     private long publishedNanos;
     private volatile WatchIsr.Snapshot latest;
 
+    /** Fetches one kind of update. */
+    public interface Poll {
+        void run() throws Exception;
+    }
+
     public LiveCluster(ReportRun run) {
         this.run = run;
+    }
+
+    /**
+     * Repeats a poll until the thread is interrupted. A poll can fail before the cluster starts, without a quorum, or
+     * while a node changes state. The dashboard shows the age of its data until a later poll succeeds.
+     *
+     * @param onProblem receives the message of a failure, unless the previous failure had the same message
+     */
+    public static void repeat(Duration pause, Poll poll, Consumer<String> onProblem) {
+        String lastProblem = "";
+        for (long pauseMs = 0; ; pauseMs = pause.toMillis()) {
+            try {
+                Thread.sleep(pauseMs);
+                poll.run();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            } catch (Exception e) {
+                String problem = String.valueOf(e.getMessage());
+                if (!problem.equals(lastProblem)) {
+                    onProblem.accept(problem);
+                }
+                lastProblem = problem;
+            }
+        }
     }
 
     /** Publishes a snapshot from {@code watch-isr}. An unchanged state is republished at most once a second. */

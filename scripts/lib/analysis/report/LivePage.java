@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -235,13 +236,9 @@ public final class LivePage implements Closeable {
         return List.of("127.0.0.1:" + port, "localhost:" + port).contains(address);
     }
 
-    private interface Answer {
-        void to(HttpExchange exchange) throws IOException;
-    }
-
-    private void get(HttpExchange exchange, Answer answer) throws IOException {
+    private void get(HttpExchange exchange, HttpHandler answer) throws IOException {
         if (exchange.getRequestMethod().equals("GET")) {
-            answer.to(exchange);
+            answer.handle(exchange);
         } else {
             text(exchange, 405, "This server accepts only GET requests.");
         }

@@ -157,12 +157,8 @@ public final class PageData {
                         "inSync", StateChanges.values(replicas, IsrState::inSync),
                         "replicas", StateChanges.values(replicas, IsrState::replicas),
                         "urp", StateChanges.values(replicas, IsrState::underReplicated),
-                        "online",
-                                StateChanges.values(
-                                        replicas, state -> state.online().partitions()),
-                        "partitions",
-                                StateChanges.values(
-                                        replicas, state -> state.online().of()),
+                        "online", StateChanges.values(replicas, IsrState::online),
+                        "partitions", StateChanges.values(replicas, IsrState::partitions),
                         "frozen", frozen(replicas)));
         if (run.controllers.isThinned() || run.replicas.isThinned()) {
             summedUp.add(ReportTranslator.Text.of("note.state-intervals"));

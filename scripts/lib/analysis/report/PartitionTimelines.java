@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongToDoubleFunction;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Who led each partition, and when it waited, as far as the stream says so. */
@@ -80,10 +79,6 @@ final class PartitionTimelines {
                 .count();
     }
 
-    Stream<LongestGaps.Gap> gaps() {
-        return timelines.values().stream().flatMap(timeline -> timeline.gaps.inOrder());
-    }
-
     /** Returns those that have something to show before those that do not; in the order of their names. */
     List<Map<String, Object>> forPage(
             List<StateChanges.Change<IsrState>> replicas,
@@ -140,6 +135,6 @@ final class PartitionTimelines {
     }
 
     private static boolean refutes(IsrState state, long leader) {
-        return leader < 0 ? state.online().isAll() : !state.hasBroker(leader);
+        return leader < 0 ? state.online() == state.partitions() : !state.hasBroker(leader);
     }
 }

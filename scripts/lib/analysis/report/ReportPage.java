@@ -77,16 +77,11 @@ public final class ReportPage {
                     "The report wasn't written, because " + file
                             + " is a symbolic link. Specify the output file with --out.");
         }
-        writeInPlace(file, runs, LinkOption.NOFOLLOW_LINKS);
+        writeTo(file, runs, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Writes the page to the file that the user named, which may be a link. */
-    public static void writeTo(Path named, List<ReportRun> runs) throws IOException {
-        writeInPlace(named, runs);
-    }
-
-    /** Replaces a page that report made: whatever else is there stays as it is. */
-    private static void writeInPlace(Path file, List<ReportRun> runs, LinkOption... links) throws IOException {
+    /** Replaces an earlier report, but no other file. By default, the file may be a link. */
+    public static void writeTo(Path file, List<ReportRun> runs, LinkOption... links) throws IOException {
         if (Files.exists(file) && !Files.isDirectory(file) && !isPage(file)) {
             throw new Cli.Exit(
                     Cli.REFUSED,

@@ -3,9 +3,9 @@ package scripts.lib.experiments.lab;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
@@ -18,7 +18,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
-    private static final long POLL_INTERVAL_MS = 500;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final ReportRun run;
     private final LivePage page;
@@ -50,42 +50,25 @@ public final class LabDashboard implements Closeable {
 
     /** Polls the processes, the voters and the topics' sizes in the background, because snapshots lack them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
-        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
+        repeat(background, () -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
-            return null;
-        })));
-
-        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
-            liveCluster.watchTopics(cluster.common.clients());
-            return null;
-        })));
-
-        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
+        });
+        repeat(background, () -> liveCluster.watchTopics(cluster.common.clients()));
+        repeat(background, () -> {
             try (Admin admin = cluster.common.admin()) {
                 liveCluster.watchVoters(admin);
             }
-            return null;
-        })));
+        });
+    }
+
+    private void repeat(ExecutorService background, LiveCluster.Poll poll) {
+        polls.add(background.submit(() -> LiveCluster.repeat(POLL_INTERVAL, poll, problem -> {})));
     }
 
     /** Call this before the cluster stops. Otherwise the next poll would warn that no node is running. */
     public void stopWatching() {
         polls.forEach(poll -> poll.cancel(true));
-    }
-
-    private static Void pollUntilInterrupted(Callable<Void> poll) throws InterruptedException {
-        while (true) {
-            try {
-                poll.call();
-            } catch (InterruptedException e) {
-                throw e;
-            } catch (Exception e) {
-                // A poll can fail without a quorum, or while a node changes state. The dashboard shows the age of its
-                // data until a later poll succeeds.
-            }
-            Thread.sleep(POLL_INTERVAL_MS);
-        }
     }
 
     /** Sends the final state to the connected browsers and stops the server. */

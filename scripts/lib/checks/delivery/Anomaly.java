@@ -4,28 +4,20 @@ import scripts.lib.checks.verdict.Findings;
 
 /** What can be wrong with a record, in the order in which it is printed; docs/reference/checks.md defines each kind. */
 public enum Anomaly implements Findings.Kind {
-    LOST("lost", "lost", Severity.FAILS),
-    UNSEEN("unseen", "unseen", Severity.PROVES_NOTHING),
-    EXPIRED("expired", "expired", Severity.PROVES_NOTHING),
-    ABORTED("aborted", "aborted", Severity.PROVES_NOTHING),
-    DUPLICATE("duplicates", "duplicated", Severity.FAILS_IF_IDEMPOTENT),
-    REORDERED("reordered", "reordered", Severity.FAILS_IF_IDEMPOTENT),
-    INCONSISTENT("inconsistent", "inconsistent", Severity.FAILS),
-    ABORTED_READ("abortedReads", "aborted reads", Severity.FAILS),
-    PHANTOM("phantoms", "phantoms", Severity.FAILS);
-
-    private enum Severity {
-        FAILS,
-        FAILS_IF_IDEMPOTENT,
-        PROVES_NOTHING
-    }
+    LOST("lost", "lost", "{record was|records were} lost"),
+    UNSEEN("unseen", "unseen", "{record is|records are} still unseen, beyond the last readable offset"),
+    EXPIRED("expired", "expired", "{record|records} expired before the check"),
+    ABORTED("aborted", "aborted", "acknowledged {record was|records were} later aborted"),
+    DUPLICATE("duplicates", "duplicated", "duplicate {record was|records were} found"),
+    REORDERED("reordered", "reordered", "{record was|records were} reordered"),
+    INCONSISTENT("inconsistent", "inconsistent", "acknowledged {offset holds|offsets hold} a different record"),
+    ABORTED_READ("abortedReads", "aborted reads", "{record is|records are} in the topic despite a failed send"),
+    PHANTOM("phantoms", "phantoms", "phantom {record is|records are} in the topic without having been sent");
 
     private final Findings.Name name;
-    private final Severity severity;
 
-    Anomaly(String field, String words, Severity severity) {
-        name = new Findings.Name(field, words);
-        this.severity = severity;
+    Anomaly(String field, String words, String clause) {
+        name = new Findings.Name(field, words, clause);
     }
 
     @Override
@@ -33,28 +25,12 @@ public enum Anomaly implements Findings.Kind {
         return name;
     }
 
-    @Override
-    public String wordsAfter(long count) {
-        String recordsWere = count == 1 ? "record was" : "records were";
-        String recordsAre = count == 1 ? "record is" : "records are";
-        String records = count == 1 ? "record" : "records";
-
-        return switch (this) {
-            case LOST -> recordsWere + " lost";
-            case UNSEEN -> recordsAre + " still unseen, beyond the last readable offset";
-            case EXPIRED -> records + " expired before the check";
-            case ABORTED -> "acknowledged " + recordsWere + " later aborted";
-            case DUPLICATE -> "duplicate " + recordsWere + " found";
-            case REORDERED -> recordsWere + " reordered";
-            case INCONSISTENT ->
-                (count == 1 ? "acknowledged offset holds" : "acknowledged offsets hold") + " a different record";
-            case ABORTED_READ -> recordsAre + " in the topic despite a failed send";
-            case PHANTOM -> "phantom " + recordsAre + " in the topic without having been sent";
-        };
-    }
-
     /** Returns whether it fails the check of a producer; one that is idempotent promises more. */
     boolean fails(boolean isIdempotent) {
-        return severity == Severity.FAILS || isIdempotent && severity == Severity.FAILS_IF_IDEMPOTENT;
+        return switch (this) {
+            case LOST, INCONSISTENT, ABORTED_READ, PHANTOM -> true;
+            case DUPLICATE, REORDERED -> isIdempotent;
+            case UNSEEN, EXPIRED, ABORTED -> false;
+        };
     }
 }

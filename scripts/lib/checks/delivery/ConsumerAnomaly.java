@@ -7,37 +7,23 @@ import scripts.lib.checks.verdict.Findings;
  * definitions.
  */
 public enum ConsumerAnomaly implements Findings.Kind {
-    SKIPPED("skipped", "skipped", true),
-    AHEAD("ahead", "ahead of the log", true),
-    EXPIRED("expired", "expired", false),
-    TWICE("deliveredTwice", "delivered more than once", false);
+    SKIPPED("skipped", "skipped", "{record was|records were} skipped", true),
+    AHEAD("ahead", "ahead of the log", "committed {offset is|offsets are} beyond the end of the topic", true),
+    EXPIRED("expired", "expired", "undelivered {offset|offsets} expired before the check", false),
+    TWICE("deliveredTwice", "delivered more than once", "{record was|records were} delivered more than once", false);
 
     private final Findings.Name name;
 
     /** Whether this anomaly fails the check. */
     public final boolean fails;
 
-    ConsumerAnomaly(String field, String description, boolean fails) {
-        this.name = new Findings.Name(field, description);
+    ConsumerAnomaly(String field, String words, String clause, boolean fails) {
+        name = new Findings.Name(field, words, clause);
         this.fails = fails;
     }
 
     @Override
     public Findings.Name named() {
         return name;
-    }
-
-    @Override
-    public String wordsAfter(long count) {
-        String recordsWere = count == 1 ? "record was" : "records were";
-        String offsetsAre = count == 1 ? "offset is" : "offsets are";
-        String offsets = count == 1 ? "offset" : "offsets";
-
-        return switch (this) {
-            case SKIPPED -> recordsWere + " skipped";
-            case AHEAD -> "committed " + offsetsAre + " beyond the end of the topic";
-            case EXPIRED -> "undelivered " + offsets + " expired before the check";
-            case TWICE -> recordsWere + " delivered more than once";
-        };
     }
 }

@@ -1,6 +1,5 @@
 package scripts.lib.checks.delivery;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import scripts.lib.checks.verdict.Findings;
@@ -67,14 +66,9 @@ public record ConsumerVerdict(
 
     @Override
     public String sentence() {
-        List<String> parts = new ArrayList<>();
-        parts.add("group " + group + " committed " + Quantity.plain(committed, "offset") + " in " + topic);
-        if (outcome.result() == Verdict.Result.PASS) {
-            parts.add("it received every record that it committed");
-        }
-        parts.addAll(outcome.findings().inWords(kind -> true));
-        parts.addAll(incomplete());
-        return String.join("; ", parts);
+        String scope = "group " + group + " committed " + Quantity.plain(committed, "offset") + " in " + topic;
+        String passed = outcome.result() == Result.PASS ? "; it received every record that it committed" : "";
+        return withFindings(scope + passed);
     }
 
     /** A redelivery is normal, and doesn't show that the program repeated its work. */

@@ -2,12 +2,13 @@ package scripts.lib.checks.delivery;
 
 import java.time.Instant;
 import java.util.*;
-import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.EventFields;
 
 /**
@@ -179,15 +180,10 @@ public record DeliveryVerdict(
     }
 
     private String faultTable() {
-        List<Map<String, Object>> rows = new ArrayList<>();
-        faults.forEach((fault, n) ->
-                rows.add(Map.of("name", fault.name(), "at", fault.beginText(), "until", fault.endText(), "count", n)));
-        EventFields columns = new EventFields()
-                .with("FAULT", "name")
-                .with("FROM", "at")
-                .with("UNTIL", "until")
-                .with("ANOMALIES", "count");
-        return Verdict.table(rows, columns);
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("FAULT", "FROM", "UNTIL", "ANOMALIES")));
+        faults.forEach((fault, count) ->
+                rows.add(List.of(Cli.printable(fault.name()), fault.beginText(), fault.endText(), count.toString())));
+        return faults.isEmpty() ? "" : TextTable.of(rows);
     }
 
     private String exampleTable() {
@@ -213,7 +209,7 @@ public record DeliveryVerdict(
             return topic() + " lost " + Quantity.of(count(Anomaly.LOST)) + " of " + records;
         }
 
-        boolean isFlawless = outcome.findings().found(kind -> true).isEmpty() && log.deleted == 0 && log.equal == 0;
+        boolean isFlawless = !hasFindings() && log.deleted == 0 && log.equal == 0;
         return switch (outcome.result()) {
             case PASS ->
                 isFlawless && acknowledged() > 1
@@ -257,23 +253,26 @@ public record DeliveryVerdict(
 
     @Override
     public String sentence() {
-        String by = scope.producers.size() == 1
-                ? "producer " + scope.producers.get(0)
-                : scope.producers.size() + " producers";
-        String found = inWords(this);
-        String deleted =
-                log.deleted == 0 ? "" : "; a client deleted " + Quantity.plain(log.deleted, "acknowledged record");
-        return by + " had " + Quantity.plain(acknowledged(), "record") + " acknowledged in " + scope.topic
-                + (found.isEmpty() ? describeNoFindings() : found) + equalOnes() + deleted + givenUp();
-    }
+        int producers = scope.producers.size();
+        String by = producers == 1 ? "producer " + scope.producers.get(0) : producers + " producers";
+        String opening = by + " had " + Quantity.plain(acknowledged(), "record") + " acknowledged in " + topic();
+        List<String> parts = new ArrayList<>(List.of(withFindings(opening)));
 
-    /** An equal record may be one that was sent again after it had been acknowledged. */
-    private String describeNoFindings() {
-        return log.equal == 0 ? "; no record was lost, duplicated or reordered" : "; no record was lost or reordered";
-    }
-
-    private String equalOnes() {
-        return log.equal == 0 ? "" : "; " + describeEqual();
+        if (!hasFindings() && incomplete().isEmpty()) {
+            // An equal record may be one that was retried after it had been acknowledged.
+            parts.add("no record was lost" + (log.equal == 0 ? ", duplicated" : "") + " or reordered");
+        }
+        if (log.equal > 0) {
+            parts.add(describeEqual());
+        }
+        if (log.deleted > 0) {
+            parts.add("a client deleted " + Quantity.plain(log.deleted, "acknowledged record"));
+        }
+        if (inVain() > 0) {
+            parts.add(Quantity.plain(inVain(), "unacknowledged record isn't", "unacknowledged records aren't")
+                    + " in the topic, which doesn't count as a loss");
+        }
+        return String.join("; ", parts);
     }
 
     private String describeEqual() {
@@ -303,21 +302,5 @@ public record DeliveryVerdict(
     /** Returns how many records a producer sent in vain: they were promised to nobody, but somebody may miss them. */
     public long inVain() {
         return ledger.failed() + ledger.absent();
-    }
-
-    private String givenUp() {
-        if (inVain() == 0) {
-            return "";
-        }
-
-        return "; " + Quantity.plain(inVain(), "unacknowledged record isn't", "unacknowledged records aren't")
-                + " in the topic, which doesn't count as a loss";
-    }
-
-    /** Returns the counts of what was found and why not everything is known, each after a semicolon. */
-    static String inWords(Verdict<Anomaly> verdict) {
-        List<String> parts = new ArrayList<>(verdict.outcome().findings().inWords(kind -> true));
-        parts.addAll(verdict.incomplete());
-        return parts.stream().map(part -> "; " + part).collect(Collectors.joining());
     }
 }

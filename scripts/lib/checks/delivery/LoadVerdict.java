@@ -72,9 +72,9 @@ public record LoadVerdict(
 
     @Override
     public String sentence() {
-        return topic + " contains " + counts.found + " of "
-                + Quantity.plain(counts.acknowledged, "acknowledged record") + " from the perf "
-                + (runs.size() == 1 ? "run " : "runs ") + String.join(", ", runs) + DeliveryVerdict.inWords(this);
+        String records = counts.found + " of " + Quantity.plain(counts.acknowledged, "acknowledged record");
+        String runNames = (runs.size() == 1 ? "run " : "runs ") + String.join(", ", runs);
+        return withFindings(topic + " contains " + records + " from the perf " + runNames);
     }
 
     @Override

@@ -51,8 +51,7 @@ public record ProcessingVerdict(
     public String headline() {
         String group = "group " + head.group();
         String records = Quantity.of(counts.committed, "committed record") + " of " + head.topic();
-        boolean isFlawless = outcome.findings().found(kind -> true).isEmpty();
-        if (outcome.result() == Verdict.Result.PASS && isFlawless && counts.committed > 1) {
+        if (outcome.result() == Verdict.Result.PASS && !hasFindings() && counts.committed > 1) {
             return group + " processed all " + records + (head.isShareGroup() ? " once" : ", once and in order");
         }
 
@@ -66,14 +65,11 @@ public record ProcessingVerdict(
 
     @Override
     public String sentence() {
-        List<String> parts = new ArrayList<>();
-        parts.add("group " + head.group() + " committed " + Quantity.plain(counts.committed, "record") + " of "
-                + head.topic() + " in " + head.mode() + " mode");
-        parts.addAll(outcome.findings().inWords(anomaly -> true));
-        if (parts.size() == 1 && outcome.result() == Verdict.Result.PASS) {
-            parts.add("it processed each record once" + (head.isShareGroup() ? "" : " and in order"));
+        String opening = "group " + head.group() + " committed " + Quantity.plain(counts.committed, "record") + " of "
+                + head.topic() + " in " + head.mode() + " mode";
+        if (outcome.result() == Result.PASS && !hasFindings()) {
+            opening += "; it processed each record once" + (head.isShareGroup() ? "" : " and in order");
         }
-        parts.addAll(incomplete());
-        return String.join("; ", parts);
+        return withFindings(opening);
     }
 }

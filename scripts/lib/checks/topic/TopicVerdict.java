@@ -35,26 +35,27 @@ public record TopicVerdict(
 
     /** What check-topic finds, in the order in which it is printed; docs/reference/checks.md defines each kind. */
     enum Finding implements Findings.Kind {
-        DUPLICATE("duplicates", "an identity a second time", Weight.PROVED),
-        REORDERED("reordered", "a number after a later one", Weight.PROVED),
-        EPOCH("epochs", "leader epoch goes back", Weight.PROVED),
-        GAP("gaps", "offsets without a record", Weight.OPEN),
-        MISSING("missing", "numbers in no record", Weight.OPEN),
-        REPEATED("repeatedKeys", "a key again (an update?)", Weight.REPORTED),
-        CLOCK("clock", "timestamp before the last one's", Weight.REPORTED);
-
-        private enum Weight {
-            PROVED,
-            OPEN,
-            REPORTED
-        }
+        DUPLICATE("duplicates", "an identity a second time", "{record is a duplicate|records are duplicates}"),
+        REORDERED("reordered", "a number after a later one", "{record is|records are} out of order"),
+        EPOCH(
+                "epochs",
+                "leader epoch goes back",
+                "{record has|records have} a lower leader epoch than an earlier record"),
+        GAP("gaps", "offsets without a record", "{offset has|offsets have} no record"),
+        MISSING("missing", "numbers in no record", "sequence {number is|numbers are} missing"),
+        REPEATED(
+                "repeatedKeys",
+                "a key again (an update?)",
+                "{record has|records have} the same key as an earlier record, possibly as an update"),
+        CLOCK(
+                "clock",
+                "timestamp before the last one's",
+                "{record has|records have} an earlier timestamp than the previous record");
 
         private final Findings.Name name;
-        private final Weight weight;
 
-        Finding(String field, String words, Weight weight) {
-            name = new Findings.Name(field, words);
-            this.weight = weight;
+        Finding(String field, String words, String clause) {
+            name = new Findings.Name(field, words, clause);
         }
 
         @Override
@@ -62,30 +63,14 @@ public record TopicVerdict(
             return name;
         }
 
-        @Override
-        public String wordsAfter(long count) {
-            String recordsAre = count == 1 ? "record is" : "records are";
-            String recordsHave = count == 1 ? "record has" : "records have";
-
-            return switch (this) {
-                case DUPLICATE -> count == 1 ? "record is a duplicate" : "records are duplicates";
-                case REORDERED -> recordsAre + " out of order";
-                case EPOCH -> recordsHave + " a lower leader epoch than an earlier record";
-                case GAP -> count == 1 ? "offset has no record" : "offsets have no record";
-                case MISSING -> count == 1 ? "sequence number is missing" : "sequence numbers are missing";
-                case REPEATED -> recordsHave + " the same key as an earlier record, possibly as an update";
-                case CLOCK -> recordsHave + " an earlier timestamp than the previous record";
-            };
-        }
-
         /** Returns whether it cannot be right. */
         boolean isProved() {
-            return weight == Weight.PROVED;
+            return this == DUPLICATE || this == REORDERED || this == EPOCH;
         }
 
         /** Returns whether it may have its reason, or not. */
         boolean isOpen() {
-            return weight == Weight.OPEN;
+            return this == GAP || this == MISSING;
         }
     }
 

@@ -2,7 +2,6 @@
 
 package scripts.lib.checks.transactions;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -58,13 +57,8 @@ public record TransactionVerdict(
 
     @Override
     public String sentence() {
-        List<String> parts = new ArrayList<>(List.of(describeScope()));
-        if (outcome.result() == Verdict.Result.PASS) {
-            parts.add("no transaction is torn or hanging");
-        }
-        parts.addAll(outcome.findings().inWords(anomaly -> true));
-        parts.addAll(incomplete());
-        return String.join("; ", parts);
+        String passed = outcome.result() == Result.PASS ? "; no transaction is torn or hanging" : "";
+        return withFindings(describeScope() + passed);
     }
 
     /** Names the most serious anomaly as a clause. Call this only if the check failed. */

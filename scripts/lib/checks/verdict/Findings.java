@@ -20,9 +20,14 @@ public final class Findings<K extends Enum<K> & Findings.Kind> {
             return named().words;
         }
 
+        /** Returns the fields that most examples begin with. */
+        default EventFields exampleAt(int partition, long offset) {
+            return EventFields.ofPairs("anomaly", field(), "partition", partition, "offset", offset);
+        }
+
         /** Returns the words that complete a clause after a count, as in "3 records were lost". */
         default String wordsAfter(long count) {
-            return words();
+            return named().clause.replaceAll("\\{(.*?)\\|(.*?)}", count == 1 ? "$1" : "$2");
         }
     }
 
@@ -31,8 +36,9 @@ public final class Findings<K extends Enum<K> & Findings.Kind> {
      *
      * @param field in JSON
      * @param words the label in tables and in the JUnit report
+     * @param clause the words after a count, with the forms for one and for several in braces: "{is|are} torn"
      */
-    public record Name(String field, String words) {}
+    public record Name(String field, String words, String clause) {}
 
     private static final int EXAMPLES_OF_A_KIND = 10;
     private static final Comparator<Map<String, Object>> BY_PLACE = Comparator.<Map<String, Object>, Integer>comparing(

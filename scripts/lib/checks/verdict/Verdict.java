@@ -99,16 +99,24 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         return "at offset " + example.get("offset") + " of partition " + example.get("partition");
     }
 
-    default void print(PrintWriter out) {
-        print(out, TerminalWidth.NO_LIMIT);
-    }
-
     /** Prints the tables and the limits of the check. The result comes last, where scripts look for it. */
     default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
         limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
         LastLine.of(outcome().result.name(), sentence(), mainClauses())
                 .forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
+    }
+
+    /** Joins the opening of a sentence with the findings and the reasons why the check is incomplete. */
+    default String withFindings(String opening) {
+        List<String> clauses = new ArrayList<>(List.of(opening));
+        clauses.addAll(outcome().findings.inWords(kind -> true));
+        clauses.addAll(incomplete());
+        return String.join("; ", clauses);
+    }
+
+    default boolean hasFindings() {
+        return !outcome().findings.found(kind -> true).isEmpty();
     }
 
     /** Returns the headline, the findings, and the first reason for an inconclusive result. */

@@ -1,5 +1,6 @@
 package scripts.lib.checks.processing;
 
+import scripts.lib.core.cli.TerminalWidth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -411,7 +412,7 @@ public class ProcessingCheckTest {
         group.processed("m\\u001b[31m\\nPASS", 25, 29);
         group.committed("m-1", 30);
         StringWriter out = new StringWriter();
-        group.check().print(new PrintWriter(out, true));
+        group.check().print(new PrintWriter(out, true), TerminalWidth.NO_LIMIT);
         assertTrue(out.toString().contains("\\u001b[2J\\u000aPASS: all is well.\\u202e"), out.toString());
         assertTrue(out.toString().contains("m\\u001b[31m\\u000aPASS while m-1 owned it"), out.toString());
         assertEquals("", out.toString().replaceAll("[^\\p{Cc}\\p{Cf}]|\n", ""), out.toString());

@@ -1,5 +1,6 @@
 package scripts.lib.checks.topic;
 
+import scripts.lib.core.cli.TerminalWidth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -213,7 +214,7 @@ class CheckTopicTest {
         String bad = "r/p\u001b[2J\r\nFORGED: 3 records/1";
         log(0, bad, bad);
         java.io.StringWriter out = new java.io.StringWriter();
-        contents.verdict().print(new java.io.PrintWriter(out, true));
+        contents.verdict().print(new java.io.PrintWriter(out, true), TerminalWidth.NO_LIMIT);
         assertTrue(out.toString().contains("\\u001b[2J\\u000d\\u000aFORGED: 3 records/1"), out.toString());
         assertFalse(
                 out.toString().contains("\u001b") || out.toString().lines().anyMatch(l -> l.startsWith("FORGED")),

@@ -41,7 +41,7 @@ class JUnitReportTest {
         @Override
         public Findings.Name named() {
             String name = name().toLowerCase(Locale.ROOT);
-            return new Findings.Name(name, name);
+            return new Findings.Name(name, name, name);
         }
     }
 

@@ -1,5 +1,6 @@
 package scripts.lib.checks.verdict;
 
+import scripts.lib.core.cli.TerminalWidth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,7 +87,7 @@ class OverallVerdictTest {
         StringWriter text = new StringWriter();
         Verdict<?> verdict = PlantedVerdicts.load("t", 2, 1000);
 
-        verdict.print(new PrintWriter(text, true));
+        verdict.print(new PrintWriter(text, true), TerminalWidth.NO_LIMIT);
         overall.add(verdict);
         overall.print(new PrintWriter(text, true));
 

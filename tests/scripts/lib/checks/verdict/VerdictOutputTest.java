@@ -1,5 +1,6 @@
 package scripts.lib.checks.verdict;
 
+import scripts.lib.core.cli.TerminalWidth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -136,7 +137,7 @@ public class VerdictOutputTest {
 
     private static String longForm() {
         StringWriter text = new StringWriter();
-        VERDICTS.forEach(verdict -> verdict.print(new PrintWriter(text, true)));
+        VERDICTS.forEach(verdict -> verdict.print(new PrintWriter(text, true), TerminalWidth.NO_LIMIT));
         return text + "FAIL: payments lost 1,163 of 5,425 acknowledged records; 1163 records were lost.\n";
     }
 

@@ -27,6 +27,8 @@ import scripts.lib.core.util.OffsetRanges.Range;
  * offset. The checker therefore reads the log, but only the undelivered parts.
  */
 final class CommitChecker extends LogCheck {
+    private final GroupCommits commits;
+    private final ConsumerLedger ledger;
     private final String group;
     private final Findings<ConsumerAnomaly> findings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
     private final Set<String> clients = new TreeSet<>();
@@ -49,6 +51,8 @@ final class CommitChecker extends LogCheck {
     private long neverRead;
 
     CommitChecker(GroupCommits commits, ConsumerLedger ledger) {
+        this.commits = commits;
+        this.ledger = ledger;
         group = commits.group;
         topic = commits.topic;
         topicId = commits.topicId;
@@ -60,10 +64,10 @@ final class CommitChecker extends LogCheck {
             incomplete.add("topic " + topic + " was deleted and recreated while the group was reading it");
         }
 
-        commits.confirmed.forEach((partition, offsets) -> checkConfirmedCommits(partition, offsets, ledger.consumers));
-        commits.uncertain.forEach((partition, offsets) -> checkUncertainCommits(partition, offsets, ledger.consumers));
-        commits.failedLookups.forEach(lookup -> checkFailedLookup(lookup, ledger.consumers));
-        checkStartOffsets(commits, ledger.consumers);
+        commits.confirmed.forEach(this::checkConfirmedCommits);
+        commits.uncertain.forEach(this::checkUncertainCommits);
+        commits.failedLookups.forEach(this::checkFailedLookup);
+        commits.startOffsets.forEach(this::checkStartOffset);
     }
 
     /** Emits a verdict for each group and topic whose consumers connected through a witness proxy. */
@@ -121,33 +125,28 @@ final class CommitChecker extends LogCheck {
                 outcome(findings, failed, isComplete), group, topic, List.copyOf(clients), committedCount, neverRead);
     }
 
-    private void checkConfirmedCommits(int partition, OffsetRanges offsets, List<ConsumerLedger.Consumer> consumers) {
-        boolean wasFetched = false;
-        for (ConsumerLedger.Consumer consumer : consumers) {
-            if (consumer.deliveredRanges(topic, topicId, partition).isEmpty() || !consumer.mayReadFor(group)) {
-                continue;
-            }
-            wasFetched = true;
-            if (consumer.groups().contains(group)) {
-                clients.add(consumer.client());
-            }
-        }
-        if (!wasFetched) {
+    private void checkConfirmedCommits(int partition, OffsetRanges offsets) {
+        List<ConsumerLedger.Consumer> readers = possibleReaders(partition);
+        if (readers.isEmpty()) {
             // The group's consumers bypass the proxy, so their deliveries are unknown.
             return;
         }
 
+        readers.stream()
+                .filter(consumer -> consumer.groups().contains(group))
+                .forEach(consumer -> clients.add(consumer.client()));
         committed.put(partition, offsets);
-        OffsetRanges missing = offsets.without(possiblyDelivered(partition, consumers));
+        OffsetRanges missing = withoutDelivered(partition, offsets);
         if (!missing.isEmpty()) {
             undelivered.put(partition, missing);
         }
-        countRedeliveries(partition, consumers);
+
+        countRedeliveries(partition);
     }
 
     /** A commit without a response matters only if it covers undelivered offsets. */
-    private void checkUncertainCommits(int partition, OffsetRanges offsets, List<ConsumerLedger.Consumer> consumers) {
-        if (offsets.without(possiblyDelivered(partition, consumers)).isEmpty()) {
+    private void checkUncertainCommits(int partition, OffsetRanges offsets) {
+        if (withoutDelivered(partition, offsets).isEmpty()) {
             return;
         }
 
@@ -157,17 +156,12 @@ final class CommitChecker extends LogCheck {
     }
 
     /** The group's previous offset matters only if its consumers use the proxy and didn't receive every record. */
-    private void checkFailedLookup(ConsumerLedger.FailedLookup lookup, List<ConsumerLedger.Consumer> consumers) {
-        boolean wasFetched = consumers.stream()
-                .anyMatch(consumer -> consumer.mayReadFor(group)
-                        && !consumer.deliveredRanges(topic, topicId, lookup.partition())
-                                .isEmpty());
+    private void checkFailedLookup(ConsumerLedger.FailedLookup lookup) {
+        boolean wasFetched = !possibleReaders(lookup.partition()).isEmpty();
         OffsetRanges offsets = new OffsetRanges();
         offsets.add(lookup.range());
 
-        if (wasFetched
-                && !offsets.without(possiblyDelivered(lookup.partition(), consumers))
-                        .isEmpty()) {
+        if (wasFetched && !withoutDelivered(lookup.partition(), offsets).isEmpty()) {
             hasUncertainCommit = true;
             incomplete.add(lookup.describe());
         }
@@ -177,60 +171,44 @@ final class CommitChecker extends LogCheck {
      * A new group may start after existing records, which isn't an anomaly. But if a partition was added while the
      * group was running, any records that were written before the group discovered the partition count as skipped.
      */
-    private void checkStartOffsets(GroupCommits commits, List<ConsumerLedger.Consumer> consumers) {
-        commits.startOffsets.forEach((partition, startOffset) -> {
-            OffsetRanges unread = offsetsBefore(startOffset).without(possiblyDelivered(partition, consumers));
-            if (unread.isEmpty()) {
-                return;
-            }
+    private void checkStartOffset(int partition, long startOffset) {
+        OffsetRanges unread = withoutDelivered(partition, offsetsBefore(startOffset));
+        if (unread.isEmpty()) {
+            return;
+        }
 
-            if (commits.addedPartitions.contains(partition)) {
-                committed.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
-                undelivered.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
-            } else {
-                beforeStart.put(partition, unread);
-            }
-        });
+        if (commits.addedPartitions.contains(partition)) {
+            committed.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
+            undelivered.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
+        } else {
+            beforeStart.put(partition, unread);
+        }
     }
 
-    /** Returns the offsets that were delivered to any consumer that may belong to the group. */
-    private OffsetRanges possiblyDelivered(int partition, List<ConsumerLedger.Consumer> consumers) {
+    /** Returns the consumers that fetched from the partition and may belong to the group. */
+    private List<ConsumerLedger.Consumer> possibleReaders(int partition) {
+        return ledger.consumers.stream()
+                .filter(consumer -> consumer.mayReadFor(group)
+                        && !consumer.deliveredRanges(topic, topicId, partition).isEmpty())
+                .toList();
+    }
+
+    /** Leaves out the offsets that were delivered to any consumer that may belong to the group. */
+    private OffsetRanges withoutDelivered(int partition, OffsetRanges offsets) {
         OffsetRanges delivered = new OffsetRanges();
-        for (ConsumerLedger.Consumer consumer : consumers) {
-            if (!consumer.mayReadFor(group)) {
-                continue;
-            }
-            for (Range range : consumer.deliveredRanges(topic, topicId, partition)) {
-                if (range.count() > 0) {
-                    delivered.add(range);
-                }
-            }
-        }
-        return delivered;
+        ledger.deliveries(commits, partition, consumer -> consumer.mayReadFor(group))
+                .forEach(delivered::add);
+        return offsets.without(delivered);
     }
 
     /** Counts repeated deliveries, ignoring consumers that may also have read the records for another group. */
-    private void countRedeliveries(int partition, List<ConsumerLedger.Consumer> consumers) {
+    private void countRedeliveries(int partition) {
         OffsetRanges delivered = new OffsetRanges();
-        for (ConsumerLedger.Consumer consumer : consumers) {
-            if (!consumer.readsOnlyFor(group)) {
-                continue;
-            }
-            for (Range range : consumer.deliveredRanges(topic, topicId, partition)) {
-                if (range.count() == 0) {
-                    continue;
-                }
-
-                Range firstOverlap = delivered.firstBetween(range.first(), range.last() + 1);
-                long newOffsets = delivered.add(range);
-                long redelivered = range.count() - newOffsets;
-                if (redelivered != 0) {
-                    findings.add(
-                            ConsumerAnomaly.TWICE,
-                            partition,
-                            redelivered,
-                            () -> example(ConsumerAnomaly.TWICE, partition, firstOverlap.first()));
-                }
+        for (Range range : ledger.deliveries(commits, partition, consumer -> consumer.readsOnlyFor(group))) {
+            Range firstOverlap = delivered.firstBetween(range.first(), range.last() + 1);
+            long redelivered = range.count() - delivered.add(range);
+            if (redelivered != 0) {
+                findings.addRange(ConsumerAnomaly.TWICE, partition, firstOverlap.first(), redelivered);
             }
         }
     }
@@ -281,7 +259,8 @@ final class CommitChecker extends LogCheck {
                 ConsumerAnomaly.SKIPPED,
                 record.partition(),
                 1,
-                () -> example(ConsumerAnomaly.SKIPPED, record.partition(), record.offset())
+                () -> ConsumerAnomaly.SKIPPED
+                        .exampleAt(record.partition(), record.offset())
                         .with(
                                 "timestamp",
                                 Instant.ofEpochMilli(record.timestamp()).toString()));
@@ -292,8 +271,7 @@ final class CommitChecker extends LogCheck {
         OffsetRanges offsets = undelivered.getOrDefault(partition, new OffsetRanges());
         Range range = offsets.firstBetween(from, to);
         while (range != null) {
-            long firstOffset = range.first();
-            findings.add(anomaly, partition, range.count(), () -> example(anomaly, partition, firstOffset));
+            findings.addRange(anomaly, partition, range.first(), range.count());
             range = offsets.firstBetween(range.last() + 1, to);
         }
     }
@@ -304,12 +282,5 @@ final class CommitChecker extends LogCheck {
             offsets.add(new Range(0, offset - 1));
         }
         return offsets;
-    }
-
-    private static EventFields example(ConsumerAnomaly anomaly, int partition, long offset) {
-        return new EventFields()
-                .with("anomaly", anomaly.field())
-                .with("partition", partition)
-                .with("offset", offset);
     }
 }

@@ -32,10 +32,6 @@ public record CommittedOffsets(
         Map<Integer, OffsetRanges> redelivered,
         Set<String> otherReaders,
         NavigableSet<Long> commitTimesMs) {
-    public CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
-        this(group, topic, null, partitions, List.of(), Map.of(), Map.of(), Set.of(), new TreeSet<>());
-    }
-
     /**
      * Reads the confirmed commits of all groups from witness ledgers, for the topics that match the filter. The
      * internal topics of Kafka Streams are left out, unless the filter names them.
@@ -93,16 +89,12 @@ public record CommittedOffsets(
         for (int partition : commits.confirmed.keySet()) {
             OffsetRanges seen = new OffsetRanges();
             OffsetRanges again = new OffsetRanges();
-            ledger.consumers.stream()
-                    .filter(consumer -> consumer.mayReadFor(commits.group))
-                    .flatMap(consumer -> consumer.deliveredRanges(commits.topic, commits.topicId, partition).stream())
-                    .filter(range -> range.count() > 0)
-                    .forEach(range -> {
-                        OffsetRanges delivery = new OffsetRanges();
-                        delivery.add(range);
-                        again.addAll(delivery.without(delivery.without(seen)));
-                        seen.add(range);
-                    });
+            for (var range : ledger.deliveries(commits, partition, consumer -> consumer.mayReadFor(commits.group))) {
+                OffsetRanges delivery = new OffsetRanges();
+                delivery.add(range);
+                again.addAll(delivery.without(delivery.without(seen)));
+                seen.add(range);
+            }
             if (!again.isEmpty()) {
                 redelivered.put(partition, again);
             }

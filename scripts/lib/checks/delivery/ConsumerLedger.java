@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
@@ -180,6 +181,15 @@ final class ConsumerLedger {
     /** Returns the ledger's own list, so a caller can remove entries to exclude them from the check. */
     List<GroupCommits> commits() {
         return allCommits;
+    }
+
+    /** Returns the non-empty ranges that the selected consumers received from a partition of the group's topic. */
+    List<Range> deliveries(GroupCommits commits, int partition, Predicate<Consumer> isSelected) {
+        return consumers.stream()
+                .filter(isSelected)
+                .flatMap(consumer -> consumer.deliveredRanges(commits.topic, commits.topicId, partition).stream())
+                .filter(range -> range.count() > 0)
+                .toList();
     }
 
     /** Returns true if the topic is an internal topic of a Kafka Streams application in this ledger. */

@@ -157,7 +157,8 @@ public final class DeliveryCheck {
     private static DeliveryVerdict judge(Cli.Common common, DeliveryChecker checker, PowerLoss powerLoss)
             throws Exception {
         checker.awaitLedgers();
-        DeliveryVerdict verdict = checker.verdict().after(powerLoss);
+        checker.powerLoss = powerLoss;
+        DeliveryVerdict verdict = checker.verdict();
         common.emit("verdict", verdict.fields().toArray());
         return verdict;
     }

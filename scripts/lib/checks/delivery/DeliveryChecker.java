@@ -34,6 +34,9 @@ public final class DeliveryChecker extends LogCheck {
     /** Whether the witnessed program received some of its input twice. */
     boolean hasRedeliveredInput;
 
+    /** The run's power cuts, which may explain a loss. */
+    PowerLoss powerLoss = PowerLoss.HARMLESS;
+
     // ---- The ledgers ----
 
     /** Begins to read the ledgers of these files. */
@@ -286,10 +289,10 @@ public final class DeliveryChecker extends LogCheck {
                 new DeliveryVerdict.Scope(
                         topic,
                         producers.stream().map(p -> p.ledger.producer()).toList(),
-                        WitnessedClients.of(topic, producers, contents)),
+                        WitnessedClients.of(topic, producers, contents, powerLoss)),
                 counts,
                 new DeliveryVerdict.LogCounts(read, other, unknown, overwritten, deleted, equal),
-                findings.losses(),
+                findings.lossTimesMs(),
                 findings.byFault());
     }
 

@@ -6,6 +6,7 @@ import java.util.*;
 import java.util.function.Supplier;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.OffsetRanges;
 
 /** What a delivery check has found so far: of each partition, and of all. */
 final class DeliveryFindings {
@@ -16,7 +17,7 @@ final class DeliveryFindings {
     private final Set<Anomaly> failed = EnumSet.noneOf(Anomaly.class);
     private int leaderEpoch;
     private long time;
-    private LossTimes losses = LossTimes.NONE;
+    private final LongSummaryStatistics lossTimesMs = new LongSummaryStatistics();
 
     /** What is known of a partition's log. */
     static final class PartitionLog {
@@ -29,7 +30,7 @@ final class DeliveryFindings {
         /** Whether the log is proved to end where it was read to. */
         boolean ended;
 
-        private final List<long[]> expired = new ArrayList<>();
+        private final OffsetRanges expired = new OffsetRanges();
         private long compactedTo;
 
         boolean isUnknownGap(long offset) {
@@ -42,15 +43,11 @@ final class DeliveryFindings {
         }
 
         void expire(long from, long to) {
-            expired.add(new long[] {from, to});
+            expired.add(new OffsetRanges.Range(from, to - 1));
         }
 
         boolean isExpired(long offset) {
-            if (offset < compactedTo) return true;
-            for (long[] range : expired) {
-                if (offset >= range[0] && offset < range[1]) return true;
-            }
-            return false;
+            return offset < compactedTo || expired.contains(offset);
         }
     }
 
@@ -89,7 +86,7 @@ final class DeliveryFindings {
         // Where a client may have written copies, another record at the offset of one is no loss of the others.
         boolean isOfCopy = anomaly == Anomaly.INCONSISTENT && ledger.mayHaveCopies();
         if (anomaly.fails(ledger.idempotent && isNumbered) && !isOfCopy) failed.add(anomaly);
-        if (anomaly == Anomaly.LOST && time >= 0) losses = losses.including(time);
+        if (anomaly == Anomaly.LOST && time >= 0) lossTimesMs.accept(time);
         add(anomaly, () -> ledger.prefix + seq, seq, partition, offset);
     }
 
@@ -131,8 +128,8 @@ final class DeliveryFindings {
         return anomalies.of(anomaly);
     }
 
-    LossTimes losses() {
-        return losses;
+    LongSummaryStatistics lossTimesMs() {
+        return lossTimesMs;
     }
 
     Map<FaultWindow, Long> byFault() {

@@ -14,10 +14,6 @@ import scripts.lib.checks.verdict.JUnitReport.TestCase;
 
 /** Lists the JUnit test cases of a delivery check, so that the report contains them even if the check aborts. */
 public final class DeliveryTestCases {
-    /** A load test's records carry no identity, so its check can't detect the other anomalies. */
-    private static final Set<Anomaly> LOAD_ANOMALIES =
-            EnumSet.of(Anomaly.LOST, Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.INCONSISTENT);
-
     private DeliveryTestCases() {}
 
     /** Returns the test cases for all producers and groups in the ledgers whose topics match the filter. */
@@ -52,7 +48,7 @@ public final class DeliveryTestCases {
 
     /** Returns the test cases for the records that a load test wrote to a topic. */
     public static List<TestCase> forLoad(String check, String topic) {
-        return JUnitReport.testCases(JUnitReport.classNameFor(check, topic), LOAD_ANOMALIES);
+        return JUnitReport.testCases(JUnitReport.classNameFor(check, topic), LoadChecker.ANOMALIES);
     }
 
     /** Returns the test cases for a group's commits in a topic. */

@@ -14,6 +14,7 @@ import scripts.lib.core.events.EventFields;
 /**
  * What a check of resilient-producer's records says, and what it covers.
  *
+ * @param lossTimesMs when the lost records were acknowledged
  * @param faults the count of anomalies that fall into each fault
  */
 public record DeliveryVerdict(
@@ -21,7 +22,7 @@ public record DeliveryVerdict(
         Scope scope,
         ProducerLedger.Counts ledger,
         LogCounts log,
-        LossTimes losses,
+        LongSummaryStatistics lossTimesMs,
         Map<FaultWindow, Long> faults)
         implements Verdict<Anomaly> {
 
@@ -68,9 +69,9 @@ public record DeliveryVerdict(
                 .with("partitions", outcome.findings().partitions())
                 .with("faults", faultFields())
                 .with("examples", outcome.findings().examples());
-        if (losses.areKnown()) {
-            fields.with("lostFrom", Instant.ofEpochMilli(losses.firstMs()).toString());
-            fields.with("lostTo", Instant.ofEpochMilli(losses.lastMs()).toString());
+        if (lossTimesMs.getCount() > 0) {
+            fields.with("lostFrom", Instant.ofEpochMilli(lossTimesMs.getMin()).toString());
+            fields.with("lostTo", Instant.ofEpochMilli(lossTimesMs.getMax()).toString());
         }
         boolean areKnown = !scope.clients.settings().isEmpty();
         if (areKnown) {
@@ -84,12 +85,6 @@ public record DeliveryVerdict(
     }
 
     // ---- Why ----
-
-    /** Returns the same verdict with causes that consider the run's power cuts. */
-    DeliveryVerdict after(PowerLoss powerLoss) {
-        Scope known = new Scope(scope.topic, scope.producers, scope.clients.after(powerLoss));
-        return new DeliveryVerdict(outcome, known, ledger, log, losses, faults);
-    }
 
     /** Returns why records are lost, or there twice, as far as the evidence decides it. */
     public List<Diagnosis> reasons() {

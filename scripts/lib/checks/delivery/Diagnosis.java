@@ -2,6 +2,7 @@
 
 package scripts.lib.checks.delivery;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -22,20 +23,20 @@ public record Diagnosis(AnomalyCause cause, long records) {
 
     /** Attributes the producers' lost and duplicated records to causes, and returns one diagnosis per cause. */
     static List<Diagnosis> diagnose(List<Evidence> producers) {
-        Map<AnomalyCause, Long> recordsByCause = new EnumMap<>(AnomalyCause.class);
+        List<Diagnosis> diagnoses = new ArrayList<>();
         for (Evidence producer : producers) {
             Map<Anomaly, Long> unexplained = new HashMap<>(producer.anomalyCounts());
             for (AnomalyCause cause : AnomalyCause.values()) {
                 long remaining = unexplained.getOrDefault(cause.anomaly, 0L);
                 long explained = Math.min(remaining, cause.maxExplainedRecords(producer));
-                if (explained == 0) {
-                    continue;
+                if (explained != 0) {
+                    diagnoses.add(new Diagnosis(cause, explained));
+                    unexplained.put(cause.anomaly, remaining - explained);
                 }
-                recordsByCause.merge(cause, explained, Long::sum);
-                unexplained.put(cause.anomaly, remaining - explained);
             }
         }
-        return toDiagnoses(recordsByCause);
+
+        return sum(diagnoses.stream());
     }
 
     /**
@@ -62,7 +63,9 @@ public record Diagnosis(AnomalyCause cause, long records) {
     public static List<Diagnosis> sum(Stream<Diagnosis> diagnoses) {
         Map<AnomalyCause, Long> recordsByCause = new EnumMap<>(AnomalyCause.class);
         diagnoses.forEach(diagnosis -> recordsByCause.merge(diagnosis.cause, diagnosis.records, Long::sum));
-        return toDiagnoses(recordsByCause);
+        return recordsByCause.entrySet().stream()
+                .map(entry -> new Diagnosis(entry.getKey(), entry.getValue()))
+                .toList();
     }
 
     /** Returns true if the diagnosis explains lost records, and false if it explains duplicates. */
@@ -105,11 +108,5 @@ public record Diagnosis(AnomalyCause cause, long records) {
                 .with("records", records)
                 .with("reason", explanation(messages))
                 .with("advice", advice(messages));
-    }
-
-    private static List<Diagnosis> toDiagnoses(Map<AnomalyCause, Long> recordsByCause) {
-        return recordsByCause.entrySet().stream()
-                .map(entry -> new Diagnosis(entry.getKey(), entry.getValue()))
-                .toList();
     }
 }

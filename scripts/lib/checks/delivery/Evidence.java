@@ -30,10 +30,6 @@ record Evidence(
         static final Unacknowledged NONE = new Unacknowledged(0, 0, 0, 0);
     }
 
-    Evidence after(PowerLoss knownPowerLoss) {
-        return new Evidence(acks, client, anomalyCounts, unacknowledged, lostWithReusedSequence, knownPowerLoss);
-    }
-
     boolean usesAcks(String expected) {
         return expected.equals(acks);
     }

@@ -103,10 +103,6 @@ record FaultWindow(int node, String mode, long at, long until) {
 
         private Reader() {}
 
-        static List<FaultWindow> read(File file) throws IOException {
-            return read(file, damaged -> {});
-        }
-
         /** Reads the faults of a file of events. Lines that cannot be read are left out and counted. */
         static List<FaultWindow> read(File file, LongConsumer damaged) throws IOException {
             Reader reader = new Reader();

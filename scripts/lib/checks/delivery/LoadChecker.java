@@ -17,11 +17,13 @@ import scripts.lib.core.util.OffsetRanges;
  * and is found, or is what it is instead.
  */
 public final class LoadChecker extends LogCheck {
+    /** A load test's records carry no identity, so its check can't detect the other anomalies. */
+    static final Set<Anomaly> ANOMALIES =
+            EnumSet.of(Anomaly.LOST, Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.INCONSISTENT);
+
     private final List<String> runs = new ArrayList<>();
     private final NavigableMap<Integer, Part> partitions = new TreeMap<>();
-    /** These can be known of records without an identity. */
-    private final Findings<Anomaly> anomalies =
-            new Findings<>(EnumSet.of(Anomaly.LOST, Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.INCONSISTENT));
+    private final Findings<Anomaly> anomalies = new Findings<>(ANOMALIES);
 
     private String acks;
     /** Whether as many nodes lost their power as have to have a record. */
@@ -55,9 +57,6 @@ public final class LoadChecker extends LogCheck {
             this.partition = partition;
         }
     }
-
-    /** What a ledger says at the end of its run. @param untilMs when it ended */
-    record End(long failed, long unresolved, long untilMs) {}
 
     LoadChecker(String topic) {
         this.topic = topic;
@@ -93,10 +92,10 @@ public final class LoadChecker extends LogCheck {
     }
 
     /** Ends a run. Of several ledgers the latest end counts. */
-    void ends(End end) {
-        failed += end.failed;
-        unresolved += end.unresolved;
-        untilMs = Math.max(untilMs, end.untilMs);
+    void ends(long failedSends, long unresolvedSends, long endMs) {
+        failed += failedSends;
+        unresolved += unresolvedSends;
+        untilMs = Math.max(untilMs, endMs);
     }
 
     /** Notes that a run's ledger has no end: it may still write. */
@@ -222,14 +221,7 @@ public final class LoadChecker extends LogCheck {
     }
 
     private void count(Part part, Anomaly what, OffsetRanges.Range range) {
-        anomalies.add(
-                what,
-                part.partition,
-                range.count(),
-                () -> new EventFields()
-                        .with("anomaly", what.field())
-                        .with("partition", part.partition)
-                        .with("offset", range.first()));
+        anomalies.addRange(what, part.partition, range.first(), range.count());
     }
 
     // ---- The verdict ----

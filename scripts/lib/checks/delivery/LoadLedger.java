@@ -18,8 +18,9 @@ public final class LoadLedger {
     private long damaged;
     private long acknowledged;
 
-    private LoadLedger(String name) {
-        this.name = name;
+    private LoadLedger(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
+        name = file.toString();
+        readHead(head, checkers);
     }
 
     /** Returns whether a file begins as a ledger of perf does. */
@@ -47,25 +48,19 @@ public final class LoadLedger {
         try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             String head = in.readLine();
             while (head != null && head.isBlank()) head = in.readLine();
-            LoadLedger ledger = begin(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
+            LoadLedger ledger = new LoadLedger(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
             for (String text = in.readLine(); text != null; text = in.readLine()) {
                 if (text.isBlank()) continue;
                 Map<String, Object> line = LedgerReader.parse(text);
                 if (line.containsKey("ranges")) {
                     ledger.finish();
-                    ledger = begin(file, line, checkers);
+                    ledger = new LoadLedger(file, line, checkers);
                 } else {
                     ledger.readLine(line);
                 }
             }
             ledger.finish();
         }
-    }
-
-    private static LoadLedger begin(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
-        LoadLedger ledger = new LoadLedger(file.toString());
-        ledger.readHead(head, checkers);
-        return ledger;
     }
 
     private void readHead(Map<String, Object> head, Map<String, LoadChecker> checkers) {
@@ -118,7 +113,7 @@ public final class LoadLedger {
             if (end == null) {
                 checker.hasNoEnd();
             } else {
-                checker.ends(new LoadChecker.End(count("failed"), count("unresolved"), count("untilMs")));
+                checker.ends(count("failed"), count("unresolved"), count("untilMs"));
             }
         }
     }

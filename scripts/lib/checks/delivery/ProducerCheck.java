@@ -114,7 +114,7 @@ final class ProducerCheck {
         if (ledger.wroteNothing(seq, attempt)) found(Anomaly.ABORTED_READ, seq, partition, offset);
         if (read.get(seq)) { // A copy has no place in the order.
             if (ledger.mayHaveCopies()) copies.add(new Copy(seq, partition, offset, findings.moment()));
-            else readAgain(seq, partition, offset);
+            else found(Anomaly.DUPLICATE, seq, partition, offset);
             return;
         }
         read.set(seq);
@@ -122,10 +122,6 @@ final class ProducerCheck {
         if (newest.length <= partition) newest = Arrays.copyOf(newest, partition + 8);
         if (seq < newest[partition]) found(Anomaly.REORDERED, seq, partition, offset);
         newest[partition] = Math.max(newest[partition], seq);
-    }
-
-    private void readAgain(int seq, int partition, long offset) {
-        found(Anomaly.DUPLICATE, seq, partition, offset);
     }
 
     boolean isFound(int seq) {
@@ -196,7 +192,7 @@ final class ProducerCheck {
         for (Copy copy : copies) {
             if (taken.contains(copy)) continue;
             findings.lookAt(copy.at);
-            readAgain(copy.seq, copy.partition, copy.offset);
+            found(Anomaly.DUPLICATE, copy.seq, copy.partition, copy.offset);
         }
     }
 

@@ -27,16 +27,11 @@ public record UncheckedTraffic(String kind, String subject) {
     public static List<String> report(Cli.Common common, List<File> ledgers, Messages messages) throws IOException {
         List<String> sentences = new ArrayList<>();
         for (UncheckedTraffic traffic : find(ConsumerLedger.read(ledgers))) {
-            sentences.add(traffic.emit(common, messages));
+            String sentence = messages.text("unchecked." + traffic.kind, Cli.printable(traffic.subject));
+            common.emit("unchecked", "kind", traffic.kind, "subject", traffic.subject, "text", sentence);
+            sentences.add(sentence);
         }
         return sentences;
-    }
-
-    /** Emits the event, and returns its sentence. */
-    private String emit(Cli.Common common, Messages messages) {
-        String sentence = messages.text("unchecked." + kind, Cli.printable(subject));
-        common.emit("unchecked", "kind", kind, "subject", subject, "text", sentence);
-        return sentence;
     }
 
     static Set<UncheckedTraffic> find(ConsumerLedger ledger) {

@@ -19,16 +19,17 @@ import scripts.lib.core.events.EventFields;
  * @param autoCreatedTopic the topic's name, if a client's Metadata request created the topic
  */
 record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTopic) {
-    static WitnessedClients of(String topic, List<ProducerCheck> producers, WrittenContents contents) {
+    static WitnessedClients of(
+            String topic, List<ProducerCheck> producers, WrittenContents contents, PowerLoss powerLoss) {
         boolean wasAutoCreated = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
         return new WitnessedClients(
                 producers.stream()
-                        .map(producer -> collectEvidence(producer, contents))
+                        .map(producer -> collectEvidence(producer, contents, powerLoss))
                         .toList(),
                 Optional.of(topic).filter(name -> wasAutoCreated));
     }
 
-    private static Evidence collectEvidence(ProducerCheck producer, WrittenContents contents) {
+    private static Evidence collectEvidence(ProducerCheck producer, WrittenContents contents, PowerLoss powerLoss) {
         WitnessedRecords witnessed = producer.ledger.witnessed;
         Evidence.Unacknowledged unacknowledged = Evidence.Unacknowledged.NONE;
         if (witnessed != null) {
@@ -46,13 +47,7 @@ record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTo
                 Map.copyOf(producer.found),
                 unacknowledged,
                 producer.withReusedNumber,
-                PowerLoss.HARMLESS);
-    }
-
-    /** Returns a copy that also records the run's power cuts. */
-    WitnessedClients after(PowerLoss powerLoss) {
-        return new WitnessedClients(
-                producers.stream().map(producer -> producer.after(powerLoss)).toList(), autoCreatedTopic);
+                powerLoss);
     }
 
     List<Diagnosis> diagnoses() {

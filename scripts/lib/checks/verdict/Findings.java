@@ -73,6 +73,11 @@ public final class Findings<K extends Enum<K> & Findings.Kind> {
         if (kept.size() < EXAMPLES_OF_A_KIND) kept.add(example.get().asMap());
     }
 
+    /** Counts records, and takes the position of the first one as the example. */
+    public void addRange(K kind, int partition, long firstOffset, long count) {
+        add(kind, partition, count, () -> kind.exampleAt(partition, firstOffset));
+    }
+
     /** Adds a partition to the report. @param read what was read of it */
     public void report(int partition, EventFields read) {
         EventFields fields = new EventFields().with("partition", partition);

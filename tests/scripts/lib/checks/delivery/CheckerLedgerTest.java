@@ -1,5 +1,6 @@
 package scripts.lib.checks.delivery;
 
+import java.io.File;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
@@ -29,7 +30,7 @@ class CheckerLedgerTest extends CheckerFixture {
 
     @Test
     void anAnomalyFallsIntoTheFaultOfItsTimeOrTheOneThatFollows() throws Exception {
-        checker.faults.addAll(FaultWindow.Reader.read(ledger(
+        checker.faults.addAll(readFaults(ledger(
                 "{'ts':'1970-01-01T00:01:40.500000Z','source':'kill-node','type':'fault','node':1,'mode':'kill',"
                         + "'at':'1970-01-01T00:01:40Z'}",
                 "no event",
@@ -75,7 +76,7 @@ class CheckerLedgerTest extends CheckerFixture {
                 List.of(
                         new FaultWindow(2, "cut", 100_000, 110_000),
                         new FaultWindow(2, "disconnect", 200_000, 210_000)),
-                FaultWindow.Reader.read(ledger(lines.toArray(String[]::new))));
+                readFaults(ledger(lines.toArray(String[]::new))));
     }
 
     @Test
@@ -239,5 +240,9 @@ class CheckerLedgerTest extends CheckerFixture {
             assertNull(read.get(i).truncated);
             assertEquals(i + 1, read.get(i).acknowledged.cardinality());
         }
+    }
+
+    private static List<FaultWindow> readFaults(File events) throws Exception {
+        return FaultWindow.Reader.read(events, damagedLines -> {});
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.checks.delivery;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +24,9 @@ public final class PlantedVerdicts {
     }
 
     public static DeliveryVerdict afterPowerCut(String topic, long lost, long acknowledged) {
-        return lost(topic, lost, acknowledged).after(PowerLoss.ALL_REPLICAS);
+        Map<Anomaly, Long> counts = Map.of(Anomaly.LOST, lost);
+        Evidence producer = new Evidence(null, null, counts, Evidence.Unacknowledged.NONE, 0, PowerLoss.ALL_REPLICAS);
+        return deliveryVerdict(topic, acknowledged, producer);
     }
 
     /** Returns a verdict for 1,000 records that passed through the witness proxy, with one client per acks value. */
@@ -55,7 +58,7 @@ public final class PlantedVerdicts {
                         topic, List.of("r/p"), new WitnessedClients(List.of(producers), Optional.empty())),
                 new ProducerLedger.Counts(acknowledged, 0, 0, 0),
                 new DeliveryVerdict.LogCounts(acknowledged - lost, 0, 0, 0, 0, 0),
-                LossTimes.NONE,
+                new LongSummaryStatistics(),
                 Map.of());
     }
 

@@ -157,7 +157,11 @@ class WitnessedCheckTest extends CheckerFixture {
                 verdict.reasons().stream().map(Diagnosis::records).toList());
         assertEquals("1", verdict.acks().orElseThrow(), "only clients that lost records count");
 
-        List<Diagnosis> afterPowerCut = verdict.after(PowerLoss.ALL_REPLICAS).reasons();
+        DeliveryChecker withPowerCut = new DeliveryChecker();
+        withPowerCut.powerLoss = PowerLoss.ALL_REPLICAS;
+        LedgerReader.read(ledger(lines)).forEach(withPowerCut::add);
+        withPowerCut.reached(0, 2);
+        List<Diagnosis> afterPowerCut = withPowerCut.verdict().reasons();
 
         assertEquals(
                 List.of(new Diagnosis(AnomalyCause.POWER_CUT, 2)),

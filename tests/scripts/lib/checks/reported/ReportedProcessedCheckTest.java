@@ -1,5 +1,7 @@
 package scripts.lib.checks.reported;
 
+import java.util.Set;
+import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +19,16 @@ class ReportedProcessedCheckTest {
     private static CommittedOffsets commits(long first, long last) {
         OffsetRanges offsets = new OffsetRanges();
         offsets.add(new OffsetRanges.Range(first, last));
-        return new CommittedOffsets("billing", BinaryTopic.NAME, Map.of(0, offsets));
+        return new CommittedOffsets(
+                "billing",
+                BinaryTopic.NAME,
+                null,
+                Map.of(0, offsets),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                new TreeSet<>());
     }
 
     private static ReportedVerdict check(BinaryTopic topic, CommittedOffsets commits, ReportedRecords reported)

@@ -70,10 +70,8 @@ final class LogConsumer {
                 log.expired(p.partition(), 0, starts.get(p));
                 goTo(consumer, p, start);
                 targets.put(p, Math.max(log.endOf(p.partition(), end), log.highestOf(p.partition()) + 1));
-            });
-            ends.forEach((partition, end) -> {
-                if (targets.get(partition) > end) {
-                    possiblyTruncated.add(partition);
+                if (targets.get(p) > end) {
+                    possiblyTruncated.add(p);
                 }
             });
 

@@ -11,13 +11,7 @@ import scripts.lib.core.cli.Terminal;
 
 /** Reads a topic for a check: what is committed, and then what is not, where the check asks for it. */
 public final class TopicReader {
-    private final TopicSource topic;
-    private final LogCheck log;
-
-    private TopicReader(TopicSource topic, LogCheck log) {
-        this.topic = topic;
-        this.log = log;
-    }
+    private TopicReader() {}
 
     /**
      * Reads until each partition has passed its highest offset and the end that it has now, or nothing moves for
@@ -37,10 +31,6 @@ public final class TopicReader {
 
     /** Reads a topic of another kind. */
     public static void read(TopicSource topic, LogCheck log) throws Exception {
-        new TopicReader(topic, log).read();
-    }
-
-    private void read() throws Exception {
         TopicSource.Offsets offsets = topic.offsets();
         Map<TopicPartition, Long> starts = offsets.starts();
         Map<TopicPartition, Long> ends = offsets.ends();
@@ -61,18 +51,14 @@ public final class TopicReader {
         Uncommitted whole = new Uncommitted(log);
         try {
             topic.read(log, starts, stable);
-            readUncommitted(whole, starts, ends);
+            ends.keySet().removeIf(p -> log.uncommittedFrom(p.partition()) < 0);
+            if (!ends.isEmpty()) {
+                topic.read(whole, starts, ends);
+                log.incomplete.addAll(whole.incomplete);
+            }
         } finally {
             stable.keySet().forEach(p -> log.gapsKnownTo(p.partition(), whole.position(p.partition())));
         }
-    }
-
-    private void readUncommitted(Uncommitted whole, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
-            throws Exception {
-        ends.keySet().removeIf(p -> log.uncommittedFrom(p.partition()) < 0);
-        if (ends.isEmpty()) return;
-        topic.read(whole, starts, ends);
-        log.incomplete.addAll(whole.incomplete);
     }
 
     /** The second reading: the whole log, from the first offset on at which no committed record is. */

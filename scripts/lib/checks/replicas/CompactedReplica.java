@@ -90,12 +90,8 @@ final class CompactedReplica {
 
     /** Returns the lowest offset at which two replicas differ, if they do. */
     long firstDifference(CompactedReplica other) {
-        Set<Map.Entry<Long, Latest>> different = new HashSet<>(latest.entrySet());
-        different.removeAll(other.latest.entrySet());
-        Set<Map.Entry<Long, Latest>> others = new HashSet<>(other.latest.entrySet());
-        others.removeAll(latest.entrySet());
-        return Stream.of(different, others)
-                .flatMap(Set::stream)
+        return Stream.concat(latest.entrySet().stream(), other.latest.entrySet().stream())
+                .filter(entry -> !Objects.equals(latest.get(entry.getKey()), other.latest.get(entry.getKey())))
                 .mapToLong(entry -> entry.getValue().offset)
                 .min()
                 .orElseThrow();

@@ -19,17 +19,9 @@ final class DiskReplica implements ReplicaLog {
     private Iterator<FileLogInputStream.FileChannelRecordBatch> batches = Collections.emptyIterator();
     private long read;
     /** Where the last segment was read to. */
-    private Place end;
+    private long endPosition;
 
     private FileLogInputStream.FileChannelRecordBatch raw;
-
-    /** A place in a file. */
-    private record Place(String file, long position) {
-        @Override
-        public String toString() {
-            return file + ", byte " + position;
-        }
-    }
 
     DiskReplica(Path folder) throws IOException {
         this(folder, folder.toString());
@@ -48,7 +40,6 @@ final class DiskReplica implements ReplicaLog {
         start = logs.isEmpty()
                 ? 0
                 : Long.parseLong(logs.get(0).getFileName().toString().replace(".log", ""));
-        end = new Place(name, 0);
     }
 
     /** Returns where its first segment begins: retention deletes whole segments. */
@@ -70,15 +61,14 @@ final class DiskReplica implements ReplicaLog {
         }
         int size = raw.sizeInBytes();
         read += size;
-        Place place = place(raw.position());
-        end = place(raw.position() + (long) size);
+        endPosition = raw.position() + (long) size;
         return new ReplicaBatch(
                 raw.baseOffset(),
                 raw.lastOffset(),
                 raw.partitionLeaderEpoch(),
                 raw.checksum(),
                 BatchChecksum.isValid(raw, records.channel()),
-                place.toString());
+                place(raw.position()));
     }
 
     private void open(Path next) throws IOException {
@@ -86,11 +76,11 @@ final class DiskReplica implements ReplicaLog {
         segment = next;
         records = FileRecords.open(next.toFile(), false);
         batches = records.batches().iterator();
-        end = place(0);
+        endPosition = 0;
     }
 
-    private Place place(long position) {
-        return new Place(name + "/" + segment.getFileName(), position);
+    private String place(long position) {
+        return name + (segment == null ? "" : "/" + segment.getFileName()) + ", byte " + position;
     }
 
     @Override
@@ -100,7 +90,7 @@ final class DiskReplica implements ReplicaLog {
 
     @Override
     public String end() {
-        return end.toString();
+        return place(endPosition);
     }
 
     @Override

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -50,8 +48,7 @@ record RecordedTransaction(
     static List<RecordedTransaction> readAll(File ledger, Predicate<String> isSelected, Set<String> problems)
             throws IOException {
         List<RecordedTransaction> transactions = new ArrayList<>();
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(TextFile.open(ledger), StandardCharsets.UTF_8))) {
+        try (BufferedReader in = TextFile.newReader(ledger)) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 if (!line.startsWith(LINE_PREFIX)) {
                     continue;

@@ -57,11 +57,11 @@ final class IdSuggestion {
         Set<String> headers = new LinkedHashSet<>();
         Set<String> patterns = new LinkedHashSet<>();
         for (RecordContent sample : samples) {
-            for (Header header : sample.headers) {
+            for (Header header : sample.headers()) {
                 headers.add(header.key());
             }
-            if (sample.value != null && patterns.size() < MAX_CONTEXT_PATTERNS) {
-                String value = LenientText.decode(sample.value);
+            if (sample.value() != null && patterns.size() < MAX_CONTEXT_PATTERNS) {
+                String value = LenientText.decode(sample.value());
                 ids.forEach(id -> patternFromContext(id, value).ifPresent(patterns::add));
             }
         }

@@ -11,9 +11,6 @@ final class LineSplitter {
     interface Listener {
         /** @param isTerminated false if the input ended in the middle of the line */
         void line(String text, boolean isTerminated);
-
-        /** Is called instead of {@link #line} for a line that exceeds {@link #MAX_LINE_BYTES}. */
-        void overlongLine();
     }
 
     static final int MAX_LINE_BYTES = 1024 * 1024;
@@ -23,6 +20,7 @@ final class LineSplitter {
     private static final int BYTE_ORDER_MARK = 0xfeff;
 
     private final Listener listener;
+    private final Runnable onOverlongLine;
     private byte[] line = new byte[INITIAL_LINE_BYTES];
     private int lineBytes;
     private boolean isOverlong;
@@ -36,8 +34,10 @@ final class LineSplitter {
     /** The first byte of an incomplete pair, or -1. */
     private int heldByte = -1;
 
-    LineSplitter(Listener listener) {
+    /** @param onOverlongLine is called instead of the listener for a line that exceeds {@link #MAX_LINE_BYTES} */
+    LineSplitter(Listener listener, Runnable onOverlongLine) {
         this.listener = listener;
+        this.onOverlongLine = onOverlongLine;
     }
 
     /** Detects the encoding from the first bytes of a file. Call this if the input starts in the middle of the file. */
@@ -138,7 +138,7 @@ final class LineSplitter {
 
     private void endLine(boolean isTerminated) {
         if (isOverlong) {
-            listener.overlongLine();
+            onOverlongLine.run();
         } else {
             String text =
                     utf16 == null ? LenientText.decode(line, 0, lineBytes) : new String(line, 0, lineBytes, utf16);

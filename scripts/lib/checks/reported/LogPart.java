@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The lines that a program writes to its log between two rotations. A part remembers its first bytes and the last bytes
@@ -57,10 +58,7 @@ final class LogPart {
 
     private static byte[] read(FileChannel file, long from, int length) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(length);
-        int count = 0;
-        while (buffer.hasRemaining() && count >= 0) {
-            count = file.read(buffer, from + buffer.position());
-        }
+        Utils.readFully(file, buffer, from);
         return Arrays.copyOf(buffer.array(), buffer.position());
     }
 

@@ -100,17 +100,9 @@ public final class ProgramOutput {
 
     /** Returns a splitter that passes its lines to this output. Each file of a rotated log needs its own. */
     LineSplitter newSplitter() {
-        return new LineSplitter(new LineSplitter.Listener() {
-            @Override
-            public void line(String text, boolean isTerminated) {
-                processLine(text, isTerminated);
-            }
-
-            @Override
-            public void overlongLine() {
-                markPartlyRead(name + " has a line of more than 1 MB, which was not searched");
-            }
-        });
+        return new LineSplitter(
+                this::processLine,
+                () -> markPartlyRead(name + " has a line of more than 1 MB, which was not searched"));
     }
 
     synchronized void accept(LineSplitter lines, byte[] bytes, int length) {

@@ -68,15 +68,15 @@ public record RecordId(Pattern valuePattern, String header) {
 
     private byte[] bytesWithId(RecordContent record) {
         if (header != null) {
-            Header found = record.headers.lastHeader(header);
+            Header found = record.headers().lastHeader(header);
             return found == null ? null : found.value();
         }
         if (valuePattern != null) {
-            return record.value;
+            return record.value();
         }
-        return record.key == null
-                ? withFrame(record.value, record.headers, "__value_schema_id")
-                : withFrame(record.key, record.headers, "__key_schema_id");
+        return record.key() == null
+                ? withFrame(record.value(), record.headers(), "__value_schema_id")
+                : withFrame(record.key(), record.headers(), "__key_schema_id");
     }
 
     /** Confluent's serializers can put the schema's ID into a header. This gives such a payload its usual frame. */

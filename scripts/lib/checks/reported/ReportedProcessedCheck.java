@@ -355,8 +355,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
 
     @Override
     boolean isInScope(ConsumerRecord<byte[], Long> record) {
-        OffsetRanges offsets = commits.partitions().get(record.partition());
-        return offsets != null && offsets.contains(record.offset());
+        return isCommittedBetween(record.partition(), record.offset(), record.offset() + 1);
     }
 
     @Override

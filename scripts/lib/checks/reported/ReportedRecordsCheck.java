@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.utils.Utils;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Quantity;
@@ -44,10 +45,8 @@ abstract class ReportedRecordsCheck extends LogCheck {
             return null;
         }
 
-        byte[] bytes = new byte[data.remaining()];
-        data.duplicate().get(bytes);
         lastValueHandle++;
-        pendingValues.put(lastValueHandle, bytes);
+        pendingValues.put(lastValueHandle, Utils.toArray(data));
         return lastValueHandle;
     }
 
@@ -110,13 +109,13 @@ abstract class ReportedRecordsCheck extends LogCheck {
                 ReportedRecords.abbreviate(matches.reported.all().iterator().next().id);
 
         RecordContent sample = matches.unmatchedSamples().get(0);
-        String key = sample.key == null ? "" : "key " + display(sample.key) + " and ";
+        String key = sample.key() == null ? "" : "key " + display(sample.key()) + " and ";
         String advice = suggestId(reader)
                 .map(id -> "try " + IdSuggestion.toArguments(id))
                 .orElse("specify where the ID is with --id-in-value or --id-in-header");
 
         return Optional.of(problem + " (the program reported " + firstId + ", but the first record has " + key
-                + "value " + display(sample.value) + "), so " + advice);
+                + "value " + display(sample.value()) + "), so " + advice);
     }
 
     private Optional<RecordId> suggestId(Reader reader) throws Exception {

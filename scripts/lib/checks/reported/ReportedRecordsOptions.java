@@ -104,10 +104,6 @@ public final class ReportedRecordsOptions {
         follower.finish(common.options.timeout.toMillis());
     }
 
-    public boolean hasReportedStoredRecords() {
-        return stored != null && stored.count() > 0;
-    }
-
     /**
      * Compares the reported records with the Kafka log, and emits the verdicts.
      *

@@ -41,7 +41,7 @@ public final class ReportedStoredCheck {
     private final ReportedRecordsCheck.Reader reader;
 
     /** Is null if the caller doesn't need the IDs. */
-    private final RecordIdListener listener;
+    private RecordIdListener listener;
 
     private final Findings<ReportedAnomaly> findings = new Findings<>(
             EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN, ReportedAnomaly.FEWER_STORED));
@@ -61,20 +61,10 @@ public final class ReportedStoredCheck {
 
     ReportedStoredCheck(
             ReportedRecords reported, RecordId recordId, EndOffsets startOffsets, ReportedRecordsCheck.Reader reader) {
-        this(reported, recordId, startOffsets, reader, null);
-    }
-
-    ReportedStoredCheck(
-            ReportedRecords reported,
-            RecordId recordId,
-            EndOffsets startOffsets,
-            ReportedRecordsCheck.Reader reader,
-            RecordIdListener listener) {
         this.reported = reported;
         this.recordId = recordId;
         this.startOffsets = startOffsets;
         this.reader = reader;
-        this.listener = listener;
     }
 
     /** Emits the verdict for topics that can't have been recreated since the start offsets were fetched. */
@@ -108,7 +98,9 @@ public final class ReportedStoredCheck {
             throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
         EndOffsets emptyTopic = new EndOffsets(Map.of(), Map.of());
-        return new ReportedStoredCheck(reported, recordId, emptyTopic, reader, listener).check(Set.of(topic));
+        ReportedStoredCheck stored = new ReportedStoredCheck(reported, recordId, emptyTopic, reader);
+        stored.listener = listener;
+        return stored.check(Set.of(topic));
     }
 
     ReportedVerdict check(Set<String> topics) throws Exception {

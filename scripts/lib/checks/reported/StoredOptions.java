@@ -42,22 +42,16 @@ public final class StoredOptions {
         if (idInHeader != null && idInValue != null) {
             throw new Cli.Exit(Cli.USAGE, "Use either --id-in-header or --id-in-value, not both.");
         }
-        if (idInHeader != null && !isIdNeeded) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "--id-in-header has no effect on its own. Add --stored to check the records that"
-                            + " your program reports.");
-        }
-        if (idInValue == null) {
-            return;
+        if (idInValue != null) {
+            ReportedRecords.requireCapturingGroup("--id-in-value", idInValue);
         }
 
-        ReportedRecords.requireCapturingGroup("--id-in-value", idInValue);
-        if (!isIdNeeded) {
+        String idOption = recordId().optionName();
+        if (idOption != null && !isIdNeeded) {
             throw new Cli.Exit(
                     Cli.USAGE,
-                    "--id-in-value has no effect on its own. Add --stored to check the records that"
-                            + " your program reports.");
+                    idOption + " has no effect on its own. Add --stored to check the records that your program"
+                            + " reports.");
         }
     }
 

@@ -68,7 +68,7 @@ final class TopicMatches {
         for (Map.Entry<IdEncoding, String> id : ids.entrySet()) {
             ReportedRecord match = reported.find(id.getValue());
             if (match != null) {
-                addMatch(id.getKey(), match, Arrays.hashCode(record.value));
+                addMatch(id.getKey(), match, Arrays.hashCode(record.value()));
                 report = report == null || id.getKey() == encoding ? match : report;
             }
         }

@@ -93,7 +93,7 @@ final class BinaryTopic implements TopicSource {
                 continue;
             }
 
-            Long value = ((ReportedRecordsCheck) check).valueOf(ByteBuffer.wrap(record.value));
+            Long value = ((ReportedRecordsCheck) check).valueOf(ByteBuffer.wrap(record.value()));
             check.record(new ConsumerRecord<>(
                     NAME,
                     0,
@@ -102,9 +102,9 @@ final class BinaryTopic implements TopicSource {
                     TimestampType.CREATE_TIME,
                     0,
                     0,
-                    record.key,
+                    record.key(),
                     value,
-                    record.headers,
+                    record.headers(),
                     Optional.empty()));
         }
         check.reached(0, end);

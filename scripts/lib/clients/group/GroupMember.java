@@ -2,6 +2,7 @@ package scripts.lib.clients.group;
 
 import java.io.*;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import scripts.lib.core.cli.EventRecords;
+import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.MemberEvent;
 
@@ -272,8 +274,8 @@ class GroupMember implements Runnable {
                         .with("offset", range.last())
                         .with("epoch", range.epoch())
                         .with("records", range.records())
-                        .with("from", MemberLedger.text(range.fromMicros()))
-                        .with("sent", MemberLedger.text(range.sent() * 1000)));
+                        .with("from", Event.instant(range.fromMicros()).toString())
+                        .with("sent", Instant.ofEpochMilli(range.sent()).toString()));
     }
 
     // ---- Partitions and commits ----

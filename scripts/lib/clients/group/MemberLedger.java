@@ -6,7 +6,6 @@ import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.*;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -15,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
 
@@ -48,7 +48,7 @@ public final class MemberLedger implements Closeable {
 
     private final Consumer<Range> listener;
     private final long startNanos = System.nanoTime();
-    private final Instant startInstant = Instant.now();
+    private final long startMicros = Event.micros(Instant.now());
     private final StringBuilder lines = new StringBuilder();
     private long flushedNanos = startNanos;
     private long batch;
@@ -110,12 +110,7 @@ public final class MemberLedger implements Closeable {
 
     /** Returns the time in microseconds since 1970, which no step of the clock moves back. */
     long now() {
-        long nanos = System.nanoTime() - startNanos;
-        return startInstant.getEpochSecond() * 1_000_000 + startInstant.getNano() / 1000 + nanos / 1000;
-    }
-
-    static String text(long micros) {
-        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).toString();
+        return startMicros + (System.nanoTime() - startNanos) / 1000;
     }
 
     /** Numbers the records that follow as a transaction, or as copied together; 0: neither. */

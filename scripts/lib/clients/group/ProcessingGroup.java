@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Failures;
@@ -75,7 +76,9 @@ public final class ProcessingGroup {
             offsets = new GroupOffsets(admin, options.group, options.topic, options.protocol == GroupProtocol.SHARE);
             begin(admin);
             try {
-                startMembers();
+                for (int i = 0; i < options.members; i++) {
+                    run.add();
+                }
                 awaitEnd();
             } catch (InterruptedException | InterruptException e) {
                 Thread.interrupted();
@@ -172,10 +175,6 @@ public final class ProcessingGroup {
         run = new GroupRun(options.processes ? this::startProcess : this::startThread);
     }
 
-    private void startMembers() throws IOException {
-        for (int i = 0; i < options.members; i++) run.add();
-    }
-
     private void beginLedger(List<Long> startOffsets) throws Exception {
         EventFields head = new EventFields()
                 .with("processing", 1)
@@ -211,7 +210,7 @@ public final class ProcessingGroup {
     }
 
     private GroupMember newMember(String id) throws IOException {
-        var clients = new GroupMember.Clients(consumerProperties(), plain(common.client("acks", "all")));
+        var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(common.client("acks", "all")));
         var settings = new GroupMember.Settings(
                 options.topic, options.group, options.mode, options.outputTopic, options.work, clients);
         GroupMember.Notes notes = new GroupMember.Notes(options.ledgerFile, this::emit);
@@ -245,13 +244,7 @@ public final class ProcessingGroup {
         }
         properties.putAll(ClientHints.parse(options.commandProperties));
         ClientHints.checkSpelling(properties, common::sayOnce);
-        return plain(properties);
-    }
-
-    private static Map<String, Object> plain(Properties properties) {
-        Map<String, Object> map = new HashMap<>();
-        properties.forEach((name, value) -> map.put("" + name, value));
-        return map;
+        return Utils.propsToMap(properties);
     }
 
     private RunningMember startProcess(String id) throws IOException {

@@ -1,6 +1,7 @@
 package scripts.lib.clients.witness;
 
 import java.util.Arrays;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -21,32 +22,25 @@ record Batch(
         ProducerSequence producerSequence,
         long[] checksums,
         long[] timestampsMs) {
-    private static final int INITIAL_CAPACITY = 16;
-
     static Batch parse(TopicIncarnation topic, int partition, short acks, MemoryRecords records) {
-        long[] checksums = new long[INITIAL_CAPACITY];
-        long[] timestampsMs = new long[INITIAL_CAPACITY];
-        int count = 0;
+        LongStream.Builder checksums = LongStream.builder();
+        LongStream.Builder timestampsMs = LongStream.builder();
         ProducerSequence sequence = ProducerSequence.NONE;
 
         try {
             for (RecordBatch batch : records.batches()) {
                 sequence = new ProducerSequence(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
                 for (Record record : batch) {
-                    if (count == checksums.length) {
-                        checksums = Arrays.copyOf(checksums, 2 * count);
-                        timestampsMs = Arrays.copyOf(timestampsMs, 2 * count);
-                    }
-                    timestampsMs[count] = record.timestamp();
-                    checksums[count++] = Checksum.combine(Checksum.of(record.key()), Checksum.of(record.value()));
+                    timestampsMs.add(record.timestamp());
+                    checksums.add(Checksum.combine(Checksum.of(record.key()), Checksum.of(record.value())));
                 }
             }
         } catch (KafkaException corrupt) {
             // The broker will reject the batch, so the remaining records don't matter.
         }
 
-        return new Batch(
-                topic, partition, acks, sequence, Arrays.copyOf(checksums, count), Arrays.copyOf(timestampsMs, count));
+        long[] timestamps = timestampsMs.build().toArray();
+        return new Batch(topic, partition, acks, sequence, checksums.build().toArray(), timestamps);
     }
 
     TopicIncarnation.Partition topicPartition() {

@@ -81,7 +81,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         // Without metadata, a topic's name is only its ID. The coordinator would report no offset under that name.
         Set<TopicPartition> names = partitions.stream()
                 .filter(partition ->
-                        !partition.topic().name().equals(partition.topic().id()))
+                        !partition.topic().name.equals(partition.topic().id()))
                 .map(CommitTracker::byName)
                 .collect(Collectors.toSet());
 
@@ -106,7 +106,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
     }
 
     private static TopicPartition byName(Partition partition) {
-        return new TopicPartition(partition.topic().name(), partition.number());
+        return new TopicPartition(partition.topic().name, partition.number());
     }
 
     /** Records the commit as pending right away, because another member may fetch it before the response arrives. */

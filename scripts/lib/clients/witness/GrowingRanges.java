@@ -2,6 +2,7 @@ package scripts.lib.clients.witness;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /**
  * Merges consecutive offset ranges of one partition, so that the ledger needs few lines. A consumer that reads
@@ -44,10 +45,8 @@ final class GrowingRanges {
 
     /** Opens an empty range at the offset, unless a range already ends there. Returns true if it opened a range. */
     boolean openIfAbsent(long offset) {
-        for (Range range : ranges) {
-            if (range.endOffset == offset) {
-                return false;
-            }
+        if (endingAt(offset).isPresent()) {
+            return false;
         }
 
         if (ranges.size() == MAX_OPEN_RANGES) {
@@ -60,13 +59,11 @@ final class GrowingRanges {
     /** Adds the offsets from {@code startOffset} (inclusive) to {@code endOffset} (exclusive). */
     void add(long startOffset, long endOffset) {
         openIfAbsent(startOffset);
+        endingAt(startOffset).orElseThrow().endOffset = Math.max(startOffset, endOffset);
+    }
 
-        for (Range range : ranges) {
-            if (range.endOffset == startOffset) {
-                range.endOffset = Math.max(startOffset, endOffset);
-                return;
-            }
-        }
+    private Optional<Range> endingAt(long offset) {
+        return ranges.stream().filter(range -> range.endOffset == offset).findFirst();
     }
 
     /** Writes the offsets that were added since the previous flush. */

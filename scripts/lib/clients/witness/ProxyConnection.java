@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,10 +64,6 @@ final class ProxyConnection {
 
     private interface FrameHandler {
         void handle(ByteBuffer frame) throws IOException;
-    }
-
-    private interface EndOfStreamHandler {
-        void run() throws IOException;
     }
 
     private final Socket clientSocket;
@@ -160,14 +157,14 @@ final class ProxyConnection {
         }
     }
 
-    private void forward(Socket source, FrameHandler handler, EndOfStreamHandler onEndOfStream) {
+    private void forward(Socket source, FrameHandler handler, Closeable destination) {
         try {
             Frames frames = new Frames(source.getInputStream());
             boolean isOpen = true;
             while (isOpen) {
                 isOpen = forwardNext(frames, handler);
             }
-            onEndOfStream.run();
+            destination.close();
         } catch (IOException | RuntimeException e) {
             // Either side may disconnect at any time, or send data that doesn't follow the Kafka protocol.
             abandonRequests();
@@ -193,10 +190,6 @@ final class ProxyConnection {
      */
     private synchronized void abandonRequests() {
         discardsRequests = true;
-        abandonPendingRequests();
-    }
-
-    private void abandonPendingRequests() {
         for (PendingRequest request = pollPending(); request != null; request = pollPending()) {
             request.abandon();
         }

@@ -21,10 +21,6 @@ final class TopicIncarnation {
         this.id = id;
     }
 
-    String name() {
-        return name;
-    }
-
     /** Returns the topic ID, or null if it is unknown. */
     String id() {
         return id;

@@ -44,14 +44,14 @@ final class Transaction {
 
     void onSend(Client client, Batch batch) {
         clientId = client.id();
-        topics.add(batch.topic().name());
+        topics.add(batch.topic().name);
     }
 
     /** A batch becomes visible as a whole, so its first record is enough to find it in the log. */
     void onAcknowledged(Batch batch, long baseOffset) {
         if (baseOffset >= 0 && batch.recordCount() > 0) {
             batches.add(new EventFields()
-                    .with("topic", batch.topic().name())
+                    .with("topic", batch.topic().name)
                     .with("topicId", batch.topic().id())
                     .with("partition", batch.partition())
                     .with("offset", baseOffset)

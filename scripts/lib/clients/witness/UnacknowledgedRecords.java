@@ -59,18 +59,14 @@ final class UnacknowledgedRecords {
                 .filter(sent -> sent.partition == partition)
                 .findFirst()
                 .orElse(candidates.peek());
-        remove(checksum, match);
+        remove(checksum, match.partition, match.sequence);
         return match.sequence;
     }
 
-    void remove(long checksum, int partition, int sequence) {
-        remove(checksum, new Sent(partition, sequence));
-    }
-
     /** The linear search is cheap, because clients send in order and the entry is near the front of the queue. */
-    private void remove(long checksum, Sent sent) {
+    void remove(long checksum, int partition, int sequence) {
         Deque<Sent> candidates = byChecksum.get(checksum);
-        if (candidates != null && candidates.remove(sent) && candidates.isEmpty()) {
+        if (candidates != null && candidates.remove(new Sent(partition, sequence)) && candidates.isEmpty()) {
             byChecksum.remove(checksum);
         }
     }

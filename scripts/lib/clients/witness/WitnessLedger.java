@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.AckEvent;
+import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.ProducerEvent;
 import scripts.lib.core.events.SendErrorEvent;
@@ -75,7 +75,7 @@ public final class WitnessLedger implements Closeable {
 
     /** @param common receives the events, and provides the settings for metadata lookups */
     public WitnessLedger(Path file, Cli.Common common) throws IOException {
-        this(file, common, new MetadataLookup(common), () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+        this(file, common, new MetadataLookup(common), () -> Event.micros(Instant.now()));
     }
 
     /** @param clockUs returns the current time in microseconds since the epoch */
@@ -249,7 +249,7 @@ public final class WitnessLedger implements Closeable {
         }
 
         long seq = sent.sequences()[lastIndex];
-        String topic = sent.batch().topic().name();
+        String topic = sent.batch().topic().name;
         int partition = sent.batch().partition();
         long latencyUs = clockUs.getAsLong() - sent.waitStartUs();
         String producer = sent.producer().name;

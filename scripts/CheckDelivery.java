@@ -33,7 +33,6 @@ import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
-import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
@@ -130,7 +129,11 @@ public class CheckDelivery implements Callable<Integer> {
                             + " option, or pass a ledger from resilient-producer.");
         }
         junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics));
-        List<Verdict<?>> verdicts = junit.run("check-delivery", () -> check(isLoad));
+        return runAndPrint(() -> check(isLoad));
+    }
+
+    private int runAndPrint(Callable<List<Verdict<?>>> check) throws Exception {
+        List<Verdict<?>> verdicts = junit.run("check-delivery", check);
         output.printAll(common, verdicts);
         return Verdict.exitCode(verdicts);
     }
@@ -151,12 +154,7 @@ public class CheckDelivery implements Callable<Integer> {
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         LogFiles.readAll(files(), said);
-        ReportedVerdict verdict = junit.run(
-                        "check-delivery",
-                        () -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())))
-                .get(0);
-        output.printAll(common, List.of(verdict));
-        return verdict.exitCode();
+        return runAndPrint(() -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())));
     }
 
     private List<Verdict<?>> check(boolean isLoad) throws Exception {

@@ -18,11 +18,6 @@ public final class LoadLedger {
     private long damaged;
     private long acknowledged;
 
-    private LoadLedger(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
-        name = file.toString();
-        readHead(head, checkers);
-    }
-
     /** Returns whether a file begins as a ledger of perf does. */
     public static boolean isLoadLedger(File file) throws IOException {
         return LedgerReader.firstLine(file).containsKey("ranges");
@@ -63,7 +58,8 @@ public final class LoadLedger {
         }
     }
 
-    private void readHead(Map<String, Object> head, Map<String, LoadChecker> checkers) {
+    private LoadLedger(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
+        name = file.toString();
         if (!Integer.valueOf(1).equals(head.get("ranges"))
                 || !(head.get("topics") instanceof List<?> names)
                 || names.isEmpty()) {

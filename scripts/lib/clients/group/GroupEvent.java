@@ -15,7 +15,9 @@ public sealed interface GroupEvent {
     long timeMicros();
 
     /** Returns the timestamp of the event's report. */
-    long reportedMicros();
+    default long reportedMicros() {
+        return timeMicros();
+    }
 
     /**
      * A member processed consecutive records from one partition.
@@ -49,12 +51,7 @@ public sealed interface GroupEvent {
      *
      * @param partitions all partitions that the member owns after the change
      */
-    record Change(String member, State state, Set<Integer> partitions, long reportedMicros) implements GroupEvent {
-        @Override
-        public long timeMicros() {
-            return reportedMicros;
-        }
-    }
+    record Change(String member, State state, Set<Integer> partitions, long timeMicros) implements GroupEvent {}
 
     enum State {
         START,
@@ -64,12 +61,7 @@ public sealed interface GroupEvent {
     }
 
     /** A slow commit, or a later commit while the member still awaits a response after a slow one. */
-    record Commit(String member, long startMicros, boolean hasResponse, long reportedMicros) implements GroupEvent {
-        @Override
-        public long timeMicros() {
-            return reportedMicros;
-        }
-    }
+    record Commit(String member, long startMicros, boolean hasResponse, long timeMicros) implements GroupEvent {}
 
     /**
      * Converts an event, or returns an empty result if it doesn't affect the group's history. For example, a paused

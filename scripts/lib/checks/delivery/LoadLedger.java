@@ -18,10 +18,6 @@ public final class LoadLedger {
     private long damaged;
     private long acknowledged;
 
-    private LoadLedger(String name) {
-        this.name = name;
-    }
-
     /** Returns whether a file begins as a ledger of perf does. */
     public static boolean isLoadLedger(File file) throws IOException {
         return LedgerReader.firstLine(file).containsKey("ranges");
@@ -47,13 +43,13 @@ public final class LoadLedger {
         try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             String head = in.readLine();
             while (head != null && head.isBlank()) head = in.readLine();
-            LoadLedger ledger = begin(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
+            LoadLedger ledger = new LoadLedger(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
             for (String text = in.readLine(); text != null; text = in.readLine()) {
                 if (text.isBlank()) continue;
                 Map<String, Object> line = LedgerReader.parse(text);
                 if (line.containsKey("ranges")) {
                     ledger.finish();
-                    ledger = begin(file, line, checkers);
+                    ledger = new LoadLedger(file, line, checkers);
                 } else {
                     ledger.readLine(line);
                 }
@@ -62,13 +58,8 @@ public final class LoadLedger {
         }
     }
 
-    private static LoadLedger begin(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
-        LoadLedger ledger = new LoadLedger(file.toString());
-        ledger.readHead(head, checkers);
-        return ledger;
-    }
-
-    private void readHead(Map<String, Object> head, Map<String, LoadChecker> checkers) {
+    private LoadLedger(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
+        name = file.toString();
         if (!Integer.valueOf(1).equals(head.get("ranges"))
                 || !(head.get("topics") instanceof List<?> names)
                 || names.isEmpty()) {
@@ -118,7 +109,7 @@ public final class LoadLedger {
             if (end == null) {
                 checker.hasNoEnd();
             } else {
-                checker.ends(new LoadChecker.End(count("failed"), count("unresolved"), count("untilMs")));
+                checker.ends(count("failed"), count("unresolved"), count("untilMs"));
             }
         }
     }

@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import scripts.lib.cluster.network.Tap;
 
 class HttpCallsTest {
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
@@ -120,6 +123,35 @@ class HttpCallsTest {
         assertTrue(respond(frame(1, 4, 3, "\210")));
         assertEquals(List.of(), send(frame(8, 0, 3, "\0\0\0\5")));
         assertEquals(ship, send(frame(0, 0, 3, "second")));
+    }
+
+    @Test
+    void aGrpcCallBehindAHeldOneIsHeldTooAndReported() {
+        List<String> waiting = new ArrayList<>();
+        DependencyConnection connection = new DependencyConnection(reader, new DependencyConnection.Policy() {
+            @Override
+            public Treatment treat(Call call) {
+                return new Treatment.Hold(new CompletableFuture<>());
+            }
+
+            @Override
+            public void onJoined(Object shared, String label) {
+                waiting.add(label);
+            }
+
+            @Override
+            public boolean dropsResponse(Call call) {
+                return false;
+            }
+        });
+        String first = PREFACE + frame(1, 4, 1, "\203\104\21/shop.Orders/Ship\137\20application/grpc");
+
+        assertEquals(Tap.Action.WITHHOLD, connection.onRequest(ISO_8859_1.encode(first)));
+        connection.onRequest(ISO_8859_1.encode(PING));
+        assertEquals(List.of(), waiting);
+
+        assertEquals(Tap.Action.WITHHOLD, connection.onRequest(ISO_8859_1.encode(frame(1, 4, 3, "\203\277\276"))));
+        assertEquals(List.of("POST /shop.Orders/Ship"), waiting);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -36,5 +37,20 @@ class CrashTrialsTest {
 
         assertEquals("pass", result.verdict());
         assertEquals(Set.of(2L), result.skippedLines());
+    }
+
+    /** The shrinker compares these reasons, so harmless duplicates must not make a loss a different failure. */
+    @Test
+    void aFailureHasOnlyItsWorstReasonAndNamesTheLostRecords() throws Exception {
+        Design design = new Design();
+        design.bug = Design.Bug.IGNORES_ERRORS;
+        Event verdict = Simulation.of(design, "crash app before commit;refuse produce with INVALID_RECORD once")
+                .verdict();
+
+        TrialResult result = CrashTrials.toResult(verdict, Cli.ANOMALY, Duration.ZERO);
+
+        assertTrue(verdict.whole("duplicated") > 0, verdict.toString());
+        assertEquals(Set.of("lost"), result.reasons());
+        assertTrue(result.toString().contains("First lost records: "), result.toString());
     }
 }

@@ -45,6 +45,8 @@ final class Design {
         /** It commits nothing once the input has had a transaction. */
         STOPS_COMMITTING_AT_GAP,
         COMMITS_ONLY_ONCE,
+        /** After a restart, it continues at the end of each partition. */
+        RESTARTS_AT_END,
         STALLS_AFTER_RESTART,
         /** After a restart, it handles all partitions except the first. */
         STALLS_IN_ONE_PARTITION
@@ -72,6 +74,7 @@ final class Design {
 
     int instances = 1;
     boolean failsFast;
+    boolean isFaultless;
     Optional<Integer> keys = Optional.empty();
 
     boolean hasDatabase;
@@ -131,7 +134,7 @@ final class Design {
                         false,
                         true,
                         keys,
-                        false),
+                        isFaultless),
                 new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
                 instances,
                 new RunPlan.Limits(

@@ -17,4 +17,9 @@ interface ServiceLogic {
     int joins();
 
     default void onInjectedFault() {}
+
+    /** Returns true if the current process has skipped this offset at its start. */
+    default boolean hasStartedAfter(int partition, long offset) {
+        return false;
+    }
 }

@@ -86,7 +86,7 @@ final class SimulatedInstance implements Instance {
 
     @Override
     public boolean hasStartedAfter(TopicPartition partition, long offset) {
-        return false;
+        return service.hasStartedAfter(partition.partition(), offset);
     }
 
     @Override

@@ -66,6 +66,7 @@ final class SimulatedService implements ServiceLogic {
 
     private long[] positions = new long[SimulatedKafka.PARTITIONS];
     private long[] finished = positions.clone();
+    private long[] startPositions = positions.clone();
     private int starts;
     private int generation;
     private OptionalInt failingInput = OptionalInt.empty();
@@ -89,6 +90,11 @@ final class SimulatedService implements ServiceLogic {
     public void start() {
         starts++;
         finished = design.commitIntervalMs < 0 ? finished : kafka.committed.clone();
+        if (design.bug == Bug.RESTARTS_AT_END) {
+            IntStream.range(0, kafka.inputs.count())
+                    .forEach(index -> finished[index % finished.length] = kafka.inputs.offset(index) + 1);
+        }
+        startPositions = finished.clone();
         positions = finished.clone();
         work.clear();
         waitingCalls.clear();
@@ -100,6 +106,11 @@ final class SimulatedService implements ServiceLogic {
     @Override
     public Optional<String> ending() {
         return Optional.of(Entry.Instance.EXITED).filter(state -> hasExited);
+    }
+
+    @Override
+    public boolean hasStartedAfter(int partition, long offset) {
+        return design.bug == Bug.RESTARTS_AT_END && startPositions[partition] > offset;
     }
 
     @Override

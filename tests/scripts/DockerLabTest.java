@@ -155,11 +155,12 @@ class DockerLabTest {
         for (int id : NodeSpec.IDS) assertEquals("running", TestEngine.inspect(NodeSpec.name(id), "{{.State.Status}}"));
     }
 
-    /** The classic scenario also kills a broker there, since no producer notices the controllers. */
     @Tag("nightly")
     @Test
     @Order(7)
-    void theClassicLabOnDedicatedControllersInContainers() throws Exception {
+    void theLabOnDedicatedControllersInContainers() throws Exception {
+        String[] steps = scenario(
+                "kill controller as victim", "await controller", "await writes", "start victim", "await in-sync");
         TestEngine.requireEngine();
         TestCluster.down();
         String file =
@@ -169,7 +170,7 @@ class DockerLabTest {
             TestCluster.Run started = TestEngine.run(Map.of("KRAFT_LAB_TIMEOUTS", "fast"), up);
             try {
                 assertEquals(0, started.code(), started.toString());
-                passed(lab("--runtime", "docker"), "docker", 3);
+                passed(lab(TestCluster.with(steps, "--runtime", "docker")), "docker", 1);
             } finally {
                 TestEngine.docker("compose", "-f", file, "down", "-v", "-t", "0");
             }

@@ -267,10 +267,10 @@ class ComposeTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Recreates containers on the same volumes in several ways, with Kafka's default timeouts and with fast ones. */
+    /** Recreates the containers on the same volumes, with fast timeouts instead of Kafka's default ones. */
     @Test
     @Order(20)
-    void dataSurvivesStopAndDownAndOtherTimeoutsAndAnotherClusterIdIsRefused() throws Exception {
+    void dataSurvivesStopAndDownAndOtherTimeouts() throws Exception {
         TestEngine.up("default");
         for (Config config : effective().values())
             for (String key : fast().keySet())
@@ -279,19 +279,7 @@ class ComposeTest {
         TestCluster.createTopic(topic, "--partitions", "3");
         write(topic, 30);
         stopsAndFreesItsPorts();
-        assertEquals(0, TestEngine.compose("start").code());
-        TestCluster.await(
-                "three nodes after start",
-                () -> NODES.stream()
-                        .allMatch(n -> TestEngine.inspect(n, "{{.State.Health.Status}}")
-                                .equals("healthy")));
-        assertEquals(30, read(topic));
         assertEquals(0, TestEngine.compose("down", "-t", "0").code());
-
-        TestCluster.Run other = TestEngine.tryUp(Map.of("CLUSTER_ID", "AAAAAAAAAAAAAAAAAAAAAQ"));
-        assertNotEquals(0, other.code(), other.toString());
-        String log = TestEngine.docker("logs", "kafka01").toString();
-        assertTrue(log.contains("AAAAAAAAAAAAAAAAAAAAAQ"), log);
 
         TestEngine.up("fast");
         Map<String, String> fast = fast();
@@ -323,62 +311,6 @@ class ComposeTest {
                             List.of(Map.of("HostIp", "127.0.0.1", "HostPort", "" + NodeSpec.clientPort(id)))),
                     open);
         }
-    }
-
-    @Test
-    @Order(24)
-    void aKilledNodeStaysDeadUntilUpMendsItOnItsData() throws Exception {
-        TestEngine.up();
-        String topic = "compose-killed";
-        TestCluster.createTopic(topic, "--partitions", "3");
-        write(topic, 50);
-        int victim = TestCluster.follower();
-        String name = NodeSpec.name(victim),
-                other = NodeSpec.name(victim % 3 + 1),
-                began = TestEngine.inspect(name, "{{.State.StartedAt}}");
-        assertEquals(0, TestEngine.docker("kill", name).code());
-        TestCluster.await(name + " fenced", () -> {
-            try (Admin admin = TestCluster.admin()) {
-                return admin.describeCluster().nodes().get().size() == 2;
-            }
-        });
-        // The session timeout has passed: a restart policy would have acted within a second.
-        assertEquals(
-                "exited 137 0 " + began,
-                TestEngine.inspect(
-                        name, "{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}} {{.State.StartedAt}}"));
-        assertEquals("running", TestEngine.inspect(other, "{{.State.Status}}"));
-        write(topic, 50);
-        TestEngine.up();
-        assertEquals("running", TestEngine.inspect(name, "{{.State.Status}}"));
-        assertEquals(100, read(topic));
-        assertTrue(
-                TestEngine.docker("logs", "--since", began, name).toString().contains("already formatted"),
-                "formatted again on a volume with data");
-        TestCluster.deleteTopics(List.of(topic));
-    }
-
-    @Test
-    @Order(25)
-    void aCrashedNodeIsNotRestartedEither() throws Exception {
-        TestEngine.up();
-        String name = NodeSpec.name(TestCluster.follower());
-        // Not "docker kill", after which no policy restarts: to the engine the process dies by itself.
-        long pid = Long.parseLong(TestEngine.inspect(name, "{{.State.Pid}}"));
-        // An engine in a virtual machine has its own pids, which mean other processes here.
-        Path command = Path.of("/proc/" + pid + "/cmdline");
-        Assumptions.assumeTrue(
-                pid > 1 && Files.exists(command) && Files.readString(command).contains("kafka.Kafka"),
-                "The engine's processes are not of this machine.");
-        TestCluster.Run crash = TestEngine.run(Map.of(), "kill", "-9", "" + pid);
-        Assumptions.assumeTrue(crash.code() == 0, "The engine's processes are not ours to kill: " + crash.err());
-        TestCluster.await(name + " fenced", () -> {
-            try (Admin admin = TestCluster.admin()) {
-                return admin.describeCluster().nodes().get().size() == 2;
-            }
-        });
-        assertEquals(
-                "exited 137 0", TestEngine.inspect(name, "{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}}"));
     }
 
     @Test

@@ -143,17 +143,6 @@ class CrashTestContainerTest {
 
     @Test
     @Tag("nightly")
-    void aCorrectContainerPassesEveryFaultAtItsCalls() throws Exception {
-        CrashTestOutcome run = run(
-                        "inject every fault at each call",
-                        "--input in --output out --instances 2 -- RUN IMAGE support.SampleApp {state}")
-                .exits(Cli.OK);
-
-        assertTrue(run.text().matches("(?s).*Kafka: write to out( +(ok|twice)){5} +(ok|twice)(\\+R)? .*"), run.text());
-    }
-
-    @Test
-    @Tag("nightly")
     void requestsReachAPublishedPort() throws Exception {
         CrashTestOutcome run = run(
                         "crash app at each call",

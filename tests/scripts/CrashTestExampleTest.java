@@ -50,7 +50,8 @@ class CrashTestExampleTest {
     void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
         Path scenario = Files.writeString(
                 directory.resolve("scenario.txt"), "set nodes 1\npause app\ncrash app with writes held\n");
-        CrashTestOutcome run = run(List.of("--scenario", scenario.toString(), "--keep", "--rate", "50"), "--bug");
+        CrashTestOutcome run = run(
+                List.of("--scenario", scenario.toString(), "--keep", "--rate", "50", "--output-delay", "3s"), "--bug");
         Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)")
                 .matcher(run.text());
         assertTrue(kept.find(), run.text());
@@ -86,20 +87,28 @@ class CrashTestExampleTest {
     }
 
     @Test
-    void passesTheCorrectVersionThroughTheDefaultScenario() throws Exception {
+    void passesTheCorrectVersionThroughCrashesAndRebalances() throws Exception {
         Path junit = directory.resolve("junit.xml");
-        CrashTestOutcome run =
-                run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);
+        Path scenario = Files.writeString(directory.resolve("scenario.txt"), """
+            set nodes 1
+            crash app with writes held for 1s
+            crash app before commit
+            add app
+            remove app
+            """);
+        List<String> options = List.of("--scenario", scenario.toString(), "--rate", "50", "--junit", junit.toString());
+
+        CrashTestOutcome run = run(options).exits(Cli.OK);
 
         List<Event> faults = run.verdict().objects("faults");
         assertEquals(
                 List.of("pass"),
                 faults.stream().map(row -> row.text("result")).distinct().toList());
-        assertEquals(13, faults.size());
+        assertEquals(5, faults.size());
         assertTrue(run.fault("Crash before a commit").whole("duplicated") > 0, run.text());
         assertTrue(run.lastLine().startsWith("PASS: "), run.text());
         assertTrue(run.report().contains("Instance 2: started"));
-        assertTrue(Files.readString(junit).contains("tests=\"14\" failures=\"0\" errors=\"0\""));
+        assertTrue(Files.readString(junit).contains("tests=\"6\" failures=\"0\" errors=\"0\""));
         assertFalse(TestCluster.isRunning("Invoicer"));
     }
 

@@ -1,10 +1,8 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +15,7 @@ import support.CrashTestOutcome;
 import support.SampleApp;
 import support.TestCluster;
 
-/** Runs {@code crash-test --explore} on a real cluster. */
+/** Runs {@code crash-test --explore} on a real cluster. ExploreTest shrinks and replays a real failure. */
 @Tag("apps")
 @Tag("nightly")
 class CrashTestExploreTest {
@@ -33,32 +31,6 @@ class CrashTestExploreTest {
 
         assertEquals(List.of(), TestCluster.processesOf(TestCluster.HOME.resolve("explore/cluster")));
         return run;
-    }
-
-    @Test
-    void findsAnEarlyCommitAndShrinksTheScheduleToOneFault() throws Exception {
-        Path junit = directory.resolve("results.xml");
-        CrashTestOutcome run = explore("--seed 101 --junit " + junit, "commits-first");
-
-        assertEquals(Cli.ANOMALY, run.code(), run.text());
-        assertTrue(run.text().contains("Smaller schedule"), run.text());
-        assertTrue(run.text().contains("which has 1 fault: ./jbang crash-test --scenario "), run.text());
-        assertTrue(run.text().contains("in 3 of 3 replays"), run.text());
-        assertTrue(run.lastLine().endsWith("never reached out."), run.text());
-        assertTrue(Files.readString(junit).contains("First lost records: "), Files.readString(junit));
-    }
-
-    /**
-     * This sink doesn't write to Kafka. The seed's first schedule only rejects a write, and its second one also
-     * stops the application.
-     */
-    @Test
-    void neitherASkippedFaultNorAScheduleWithoutFaultsIsCounted() throws Exception {
-        CrashTestOutcome run = explore("--seed 28137 --schedules 1 --output-command cat\t{state}/rows", "sink");
-
-        assertEquals(Cli.OK, run.code(), run.text());
-        assertFalse(run.text().contains("Schedule 1 (reject-write)"), run.text());
-        assertTrue(run.text().contains("Faults covered: stop-app (1).\n"), run.text());
     }
 
     /**

@@ -1,6 +1,7 @@
 package scripts;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -82,14 +83,17 @@ class CrashTestSafetyTest {
             CrashTestOutcome run = CrashTestOutcome.run(
                             directory.resolve("run"),
                             arguments(
-                                    "crash app after commit",
+                                    "crash app with writes held\ncrash app after commit",
                                     options,
                                     "sink",
                                     "commits-first",
+                                    "announces-start",
+                                    "new-protocol",
                                     "prints-password",
                                     "connects-to-" + address))
                     .exits(Cli.ANOMALY);
 
+            assertLostByTheEarlyCommit(run);
             assertTrue(run.text().contains("also connected to " + address), run.text());
             assertTrue(Files.readString(run.out().resolve("app-1.log")).contains("The password is ***"));
             try (Stream<Path> files = Files.walk(run.out())) {
@@ -98,6 +102,15 @@ class CrashTestSafetyTest {
                 }
             }
         }
+    }
+
+    private static void assertLostByTheEarlyCommit(CrashTestOutcome run) throws IOException {
+        long rows = Files.readAllLines(run.out().resolve("state-1/rows")).size();
+        assertEquals(
+                run.verdict().whole("input") - rows,
+                run.fault("Crash after a commit").whole("lost"));
+        assertEquals("skipped", run.fault("Crash with unacknowledged writes").text("result"));
+        assertTrue(run.text().contains("before it had stored it. Wait for the writes"), run.text());
     }
 
     @Test

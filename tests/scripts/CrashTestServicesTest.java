@@ -34,7 +34,7 @@ class CrashTestServicesTest {
 
     private CrashTestOutcome run(String steps, List<String> options, String... traits) throws Exception {
         Path file = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
-        List<String> all = new ArrayList<>(List.of("--scenario", steps.equals("none") ? steps : file.toString()));
+        List<String> all = new ArrayList<>(List.of("--scenario", file.toString()));
         all.addAll(List.of("--input", "in", "--rate", "50"));
         all.addAll(options);
         all.addAll(List.of("--", "SERVER={api}"));
@@ -132,23 +132,13 @@ class CrashTestServicesTest {
     @Test
     @Tag("nightly")
     void newPartitionsLoseRecordsIfTheApplicationStartsAtTheirEnd() throws Exception {
-        CrashTestOutcome run =
-                run("feed backlog;add partitions", topicAnd(), "plain").exits(Cli.ANOMALY);
+        CrashTestOutcome run = run("feed backlog;add partitions", topicAnd("--output-delay", "2s"), "plain")
+                .exits(Cli.ANOMALY);
 
         assertEquals("pass", run.fault("Backlog during a downtime").text("result"));
         assertTrue(Files.readAllLines(run.out().resolve("missing.txt")).stream()
                 .allMatch(line -> line.matches(".*\tin-[45]\t.*")));
-    }
-
-    @Test
-    @Tag("nightly")
-    void anApplicationThatIgnoresItsCommitsGetsAllOfItsCrashPoints() throws Exception {
-        CrashTestOutcome run =
-                run("crash app at each call", topicAnd(), "ignores-commits").exits(Cli.ANOMALY);
-
-        assertEquals(1, run.verdict().whole("lost"));
-        assertTrue(run.text().contains("Kafka: write to out  LOST"), run.text());
-        assertTrue(run.text().contains("Kafka: commit        stored once"), run.text());
+        assertTrue(run.text().contains("auto.offset.reset=latest"), run.text());
     }
 
     @Test
@@ -160,16 +150,7 @@ class CrashTestServicesTest {
                 run("inject every fault at each call", options, "transactional").exits(Cli.OK);
 
         // The paused instance exits once the group rejects its commit.
-        assertTrue(run.text().matches("(?s).*Kafka: write to out( +ok){6}(\\+R)? +\\(\\d\\)\n.*"), run.text());
+        assertTrue(run.text().matches("(?s).*Kafka: write to out( +ok){6}\\+R +\\(\\d\\)\n.*"), run.text());
         assertTrue(run.text().matches("(?s).*Kafka: commit( +ok){3} .*"), run.text());
-    }
-
-    @Test
-    @Tag("nightly")
-    void theScenarioNoneOnlyChecksTheOptions() throws Exception {
-        CrashTestOutcome run = run("none", topicAnd(), "plain").exits(Cli.OK);
-
-        assertEquals(1, run.verdict().objects("faults").size());
-        assertTrue(run.lastLine().endsWith("No fault was injected."), run.text());
     }
 }

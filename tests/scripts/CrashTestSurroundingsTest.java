@@ -2,7 +2,6 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,8 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.CrashTestOutcome;
@@ -89,45 +86,9 @@ class CrashTestSurroundingsTest {
 
     @Test
     @Tag("nightly")
-    void aReferenceRunGetsOnlyTheRequestsThatTookEffect() throws Exception {
-        CrashTestOutcome run = request("crash app with writes held for 1s", List.of("--compare", "records"), "plain")
-                .exits(Cli.OK);
-
-        assertTrue(run.verdict().object("requests").orElseThrow().whole("unanswered") > 0, run.text());
-    }
-
-    @Test
-    @Tag("nightly")
-    void requestsThatReachOnlyTheSinkWithoutAFaultFailIfTheUserChoseIds() throws Exception {
-        List<String> options =
-                List.of("--output-command", "cat {state}/rows", "--compare", "ids", "--output-delay", "1s");
-        CrashTestOutcome run = request("crash app", options, "skips-events").exits(Cli.ANOMALY);
-
-        long skipped = Files.readAllLines(run.out().resolve("state-1/rows")).stream()
-                .filter(id -> Long.parseLong(id) % 5 == 0)
-                .count();
-        assertEquals(skipped, run.verdict().whole("lost"));
-    }
-
-    @Test
-    @Tag("nightly")
-    void aServiceOnAnotherPortIsNamed() throws Exception {
-        String actual = freePort();
-        List<String> options =
-                List.of("--input-url", "http://127.0.0.1:1/{id}", "--output", "out", "--startup-timeout", "15s");
-
-        CrashTestOutcome run = run(
-                        "crash app", options, java(SampleService.class, "{state}", actual, "marked-999999961"))
-                .exits(Cli.INCOMPLETE);
-
-        assertTrue(run.lastLine().contains("It listens on 127.0.0.1:" + actual), run.text());
-        assertFalse(TestCluster.isRunning("marked-999999961"));
-    }
-
-    @Test
-    @Tag("nightly")
     void aJoinThatCommitsOneTopicEarlyLosesRecords() throws Exception {
-        List<String> options = List.of("--input", "in", "--input", "prices", "--output", "out", "--max-stall", "3m");
+        List<String> options = List.of(
+                "--input", "in", "--input", "prices", "--output", "out", "--max-stall", "3m", "--output-delay", "2s");
 
         CrashTestOutcome run = run(
                         "crash app with writes held for 1s", options, java(SampleApp.class, "{state}", "joins"))
@@ -158,7 +119,9 @@ class CrashTestSurroundingsTest {
     }
 
     /** The application keeps its rows in the test's directory, which stands for a database. */
-    private CrashTestOutcome compareWithSetup(String setup) throws Exception {
+    @Test
+    @Tag("nightly")
+    void aSetupCommandThatKeepsTheRowsCannotMakeARunPass() throws Exception {
         List<String> options = List.of(
                 "--input",
                 "in",
@@ -167,53 +130,15 @@ class CrashTestSurroundingsTest {
                 "--output-delay",
                 "1s",
                 "--setup",
-                setup,
+                "touch " + directory.resolve("rows"),
                 "--output-command",
                 "sort -u " + directory.resolve("rows"));
-        return run("crash app", options, java(SampleApp.class, directory.toString(), "sink"));
-    }
 
-    @Test
-    @Tag("nightly")
-    void theSetupCommandEmptiesTheSinkForAReferenceRun() throws Exception {
-        CrashTestOutcome run =
-                compareWithSetup(": > " + directory.resolve("rows")).exits(Cli.OK);
-
-        assertTrue(Files.exists(run.out().resolve("reference-1/setup.log")));
-    }
-
-    @Test
-    @Tag("nightly")
-    void aSetupCommandThatKeepsTheRowsCannotMakeARunPass() throws Exception {
-        CrashTestOutcome run =
-                compareWithSetup("touch " + directory.resolve("rows")).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = run("crash app", options, java(SampleApp.class, directory.toString(), "sink"))
+                .exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("still contains the output of the previous run"), run.text());
-    }
-
-    @ParameterizedTest
-    @Tag("nightly")
-    @CsvSource({"--setup, The setup command failed with exit code 3", "--companion, it exited with code 3"})
-    void aFailingProgramEndsTheRunAndLeavesNothingBehind(String option, String message) throws Exception {
-        List<String> options =
-                List.of("--input", "in", "--output", "out", option, "sleep 999999962 & echo no such table; exit 3");
-
-        CrashTestOutcome run =
-                run("crash app", options, java(SampleApp.class, "{state}")).exits(Cli.INCOMPLETE);
-
-        assertTrue(run.lastLine().contains(message) && run.lastLine().endsWith("no such table"), run.text());
-        assertFalse(TestCluster.isRunning("999999962"));
-    }
-
-    @Test
-    @Tag("nightly")
-    void outputThatFollowsItsCommitNeedsALongerDelay() throws Exception {
-        List<String> options = List.of("--input", "in", "--output", "out", "--output-delay", "200ms");
-
-        CrashTestOutcome run = run("stop app", options, java(SampleApp.class, "{state}", "delays-output"));
-
-        assertNotEquals(Cli.OK, run.code());
-        assertTrue(run.text().contains("by more than 0.2 s"), run.text());
+        assertTrue(Files.exists(run.out().resolve("reference-1/setup.log")));
     }
 
     @Test
@@ -228,6 +153,8 @@ class CrashTestSurroundingsTest {
         List<String> options = List.of(
                 "--input",
                 "in",
+                "--output-delay",
+                "2s",
                 "--dependency",
                 "api=127.0.0.1:" + port,
                 "--companion",

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -45,8 +43,6 @@ public final class SampleApp {
     private final KafkaProducer<String, String> producer;
     private final Optional<SamplePrices> prices;
     private boolean isRestart;
-    private boolean hasRetried;
-    private int count;
 
     private SampleApp(Path state, Set<String> traits) {
         this.state = state;
@@ -56,10 +52,9 @@ public final class SampleApp {
         Map<String, Object> reading = new HashMap<>(shared);
         reading.putAll(Map.of("group.id", "sample", "enable.auto.commit", false));
         reading.put("group.protocol", traits.contains("new-protocol") ? "consumer" : "classic");
-        if (traits.contains("fetches-lazily") || traits.contains("marks-first")) {
+        if (traits.contains("fetches-lazily")) {
             reading.put("auto.offset.reset", "earliest");
         }
-        reading.put("allow.auto.create.topics", !traits.contains("needs-topic"));
         consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
 
         Map<String, Object> writing = new HashMap<>(shared);
@@ -90,10 +85,6 @@ public final class SampleApp {
                 otherServers.add(
                         new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(trait.replaceFirst(".*:", ""))));
             }
-        }
-        if (traits.contains("survives-failed-start")) {
-            System.out.println("ERROR Can't open the port: java.net.BindException: Address already in use");
-            Thread.sleep(Long.MAX_VALUE);
         }
         if (traits.contains("prints-password")) {
             System.out.println("The password is " + System.getenv("DB_PASSWORD"));
@@ -134,19 +125,7 @@ public final class SampleApp {
     }
 
     private void consume() throws Exception {
-        consumer.subscribe(
-                traits.contains("retries") || traits.contains("retries-all") ? List.of("in", "later") : List.of("in"),
-                new ConsumerRebalanceListener() {
-                    @Override
-                    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                        if (traits.contains("ignores-commits")) {
-                            consumer.seekToEnd(partitions);
-                        }
-                    }
-
-                    @Override
-                    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
-                });
+        consumer.subscribe(traits.contains("retries-all") ? List.of("in", "later") : List.of("in"));
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
             prices.ifPresent(SamplePrices::poll);
@@ -154,18 +133,7 @@ public final class SampleApp {
                 System.out.println("poisoned \u001b[31m<b>");
                 return;
             }
-            if (isRestart
-                    && traits.contains("poisoned-partition")
-                    && records.partitions().contains(FIRST_INPUT)) {
-                Map<TopicPartition, List<ConsumerRecord<String, String>>> others = new HashMap<>();
-                records.partitions().forEach(partition -> others.put(partition, records.records(partition)));
-                others.remove(FIRST_INPUT);
-                process(new ConsumerRecords<>(others, Map.of()));
-                return;
-            }
-            if (isRestart && traits.contains("stalls-after-restart")) {
-                consumer.pause(consumer.assignment());
-            } else if (!records.isEmpty()) {
+            if (!records.isEmpty()) {
                 handle(records);
             }
         }
@@ -177,10 +145,6 @@ public final class SampleApp {
             process(records);
             producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
             producer.commitTransaction();
-        } else if (traits.contains("rejects-all")) {
-            records.forEach(record -> System.out.println("ERROR The order " + record.key() + " has no amount."));
-        } else if (traits.contains("never-commits")) {
-            process(records);
         } else if (traits.contains("commits-first")) {
             consumer.commitSync();
             process(records);
@@ -191,16 +155,9 @@ public final class SampleApp {
     }
 
     private void process(ConsumerRecords<String, String> records) throws Exception {
-        while (traits.contains("needs-topic")
-                && consumer.partitionsFor("prices").isEmpty()) {
-            Thread.sleep(200);
-        }
         for (ConsumerRecord<String, String> record : records) {
             if (traits.contains("needs-value") && record.value() == null) {
                 throw new IllegalArgumentException("The record has no value.");
-            }
-            if (traits.contains("drops-batch") && record.value() == null) {
-                return;
             }
 
             if (prices.isPresent() && !prices.get().awaitPrice(record.key())) {
@@ -208,16 +165,8 @@ public final class SampleApp {
             } else if (traits.contains("retries-all") && record.topic().equals("in")) {
                 producer.send(new ProducerRecord<>("later", record.key(), record.value()))
                         .get();
-            } else if (traits.contains("retries") && record.topic().equals("later")) {
-                System.out.println("Dropped " + record.key());
-            } else if (traits.contains("retries") && isRestart && !hasRetried) {
-                producer.send(new ProducerRecord<>("later", record.key(), record.value()))
-                        .get();
-                hasRetried = true;
             } else if (traits.contains("calls-server")) {
                 callServer(record.key());
-            } else if (traits.contains("marks-first")) {
-                storeUnlessMarked(record.key());
             } else if (traits.contains("sink")) {
                 append("rows", record.key());
             } else if (!traits.contains("filter") || record.value().hashCode() % 2 == 0) {
@@ -238,15 +187,6 @@ public final class SampleApp {
         }
     }
 
-    private void storeUnlessMarked(String id) throws Exception {
-        Path marks = state.resolve("marks");
-        if (!Files.exists(marks) || !Files.readString(marks).contains(id)) {
-            append("marks", id);
-            Thread.sleep(3);
-            append("rows", id);
-        }
-    }
-
     private void write(ProducerRecord<String, String> output) throws Exception {
         if (traits.contains("delays-output")) {
             CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Runnable::run)
@@ -257,10 +197,6 @@ public final class SampleApp {
     }
 
     private ProducerRecord<String, String> outputFor(ConsumerRecord<String, String> input) {
-        if (traits.contains("counts-in-memory")) {
-            return new ProducerRecord<>("out", "count", String.valueOf(++count));
-        }
-
         var output = new ProducerRecord<>("out", traits.contains("rekey") ? null : input.key(), input.value());
         input.headers().forEach(output.headers()::add);
         return output;

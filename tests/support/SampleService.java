@@ -51,10 +51,6 @@ public final class SampleService {
         try (request) {
             String id = request.getRequestURI().getPath().substring(1);
             Files.writeString(rows, id + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            if (traits.contains("skips-events") && Long.parseLong(id) % 5 == 0) {
-                request.sendResponseHeaders(204, -1);
-                return;
-            }
 
             Future<RecordMetadata> write = producer.send(
                     new ProducerRecord<>("out", id, request.getRequestBody().readAllBytes()));

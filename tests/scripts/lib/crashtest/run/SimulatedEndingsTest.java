@@ -58,7 +58,7 @@ class SimulatedEndingsTest {
     void aStallDuringAnEndlessFaultIsIncomplete() throws Exception {
         design.bug = Design.Bug.STALLS_AFTER_RESTART;
 
-        Event verdict = Simulation.of(design, "delay commit by 1ms;wait 1s;crash app;await caught-up")
+        Event verdict = Simulation.of(design, "drop commit after it is written;wait 1s;crash app;await caught-up")
                 .verdict();
 
         assertEquals("incomplete", verdict.text("verdict"));

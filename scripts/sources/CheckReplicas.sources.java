@@ -29,6 +29,5 @@
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/os/DockerCommand.java

@@ -6,6 +6,7 @@
 //SOURCES ../lib/cluster/embedded/ClusterOptions.java
 //SOURCES ../lib/cluster/embedded/ClusterStatus.java
 //SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
+//SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodeEnd.java
 //SOURCES ../lib/cluster/embedded/NodeLog.java
@@ -29,8 +30,6 @@
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/StatusArea.java
 //SOURCES ../lib/core/cli/TextFile.java
-//SOURCES ../lib/core/cli/TextTable.java
-//SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java

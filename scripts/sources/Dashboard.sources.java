@@ -16,4 +16,5 @@
 //SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/RunLock.java

@@ -23,7 +23,6 @@
 //SOURCES ../lib/checks/delivery/LoadChecker.java
 //SOURCES ../lib/checks/delivery/LoadLedger.java
 //SOURCES ../lib/checks/delivery/LoadVerdict.java
-//SOURCES ../lib/checks/delivery/LossTimes.java
 //SOURCES ../lib/checks/delivery/PowerCuts.java
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
@@ -64,4 +63,5 @@
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/util/Checksum.java
+//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/OffsetRanges.java

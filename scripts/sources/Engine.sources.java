@@ -48,6 +48,7 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/cluster/embedded/ClusterOptions.java
+//SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
@@ -60,6 +61,8 @@
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/util/JsonText.java
+//SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/engine/Engine.java
@@ -68,7 +71,6 @@
 //SOURCES ../lib/experiments/engine/LabAlarm.java
 //SOURCES ../lib/experiments/engine/LabIdentity.java
 //SOURCES ../lib/experiments/engine/LabJournal.java
-//SOURCES ../lib/experiments/engine/LabLatencies.java
 //SOURCES ../lib/experiments/engine/OwnRoles.java
 //SOURCES ../lib/experiments/engine/ProbeMeaning.java
 //SOURCES ../lib/experiments/engine/Reading.java

@@ -66,7 +66,6 @@
 //SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/SecretPlaces.java
 //SOURCES ../lib/core/util/Secrets.java
-//SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java
 //SOURCES ../lib/experiments/matrix/MatrixAdvice.java
@@ -99,12 +98,12 @@
 //SOURCES ../lib/experiments/matrix/ProgramUnderTest.java
 //SOURCES ../lib/experiments/matrix/Proof.java
 //SOURCES ../lib/experiments/matrix/ResponseDropper.java
+//SOURCES ../lib/experiments/matrix/ResultTable.java
 //SOURCES ../lib/experiments/matrix/Setting.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
-//SOURCES ../lib/experiments/workload/ConsumingGroup.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducingClient.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java

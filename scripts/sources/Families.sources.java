@@ -19,7 +19,6 @@
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
-//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/SecretPlaces.java
 //SOURCES ../lib/core/util/Secrets.java
 //SOURCES ../lib/crashtest/app/AppDrain.java

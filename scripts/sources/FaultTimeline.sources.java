@@ -7,7 +7,6 @@
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/events/Event.java
-//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/faults/model/ActiveFault.java
 //SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java

@@ -27,6 +27,7 @@
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java
 //SOURCES ../lib/analysis/report/ClusterView.java
+//SOURCES ../lib/analysis/report/CompletedChecks.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
@@ -176,11 +177,11 @@
 //SOURCES ../lib/experiments/lab/TransactionHistory.java
 //SOURCES ../lib/experiments/scenario/ScenarioTargets.java
 //SOURCES ../lib/experiments/scenario/TypedOptions.java
+//SOURCES ../lib/experiments/workload/AckHistory.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
-//SOURCES ../lib/experiments/workload/ConsumingGroup.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducingClient.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java

@@ -31,6 +31,7 @@
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
+//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java

@@ -11,7 +11,6 @@
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
-//SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java

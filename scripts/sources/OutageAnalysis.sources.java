@@ -22,4 +22,5 @@
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java

@@ -4,7 +4,6 @@
 //SOURCES ../KillNode.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/faults/power/CutOptions.java

@@ -12,4 +12,5 @@
 //SOURCES ../lib/cluster/probe/ProbeTable.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Plurals.java
+//SOURCES ../lib/core/cli/Voters.java
 //SOURCES ../lib/core/events/EventFields.java

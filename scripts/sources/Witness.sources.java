@@ -39,6 +39,7 @@
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/os/LivePrograms.java
+//SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/ProcessTree.java

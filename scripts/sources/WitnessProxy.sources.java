@@ -36,6 +36,7 @@
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
 //SOURCES ../lib/core/events/AckEvent.java
+//SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/ProducerEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java

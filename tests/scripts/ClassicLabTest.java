@@ -86,7 +86,8 @@ class ClassicLabTest {
                 load.toString());
         assertEquals(List.of(load.get("found"), "test_topic"), List.of(event.get("found"), event.get("topic")));
         String counts = String.format(Locale.US, "%,d of %<,d", (int) load.get("acknowledged"));
-        assertTrue(lab.run().out().contains("\nLoad test:  " + counts), lab.run().out());
+        assertTrue(
+                lab.run().out().contains("\nLoad test:  " + counts), lab.run().out());
     }
 
     @Test

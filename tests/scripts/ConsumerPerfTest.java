@@ -137,8 +137,7 @@ class ConsumerPerfTest {
     /** Another member of the group holds up the rebalance until it polls again. */
     @Test
     void theTimeOfTheRebalanceIsThatOfTheDelay() throws Exception {
-        Map<String, Object> properties =
-                Map.of(
+        Map<String, Object> properties = Map.of(
                 "bootstrap.servers", Cli.Common.LAB_NODES,
                 "group.id", "delayed",
                 "enable.auto.commit", "false",

@@ -245,7 +245,7 @@ class FailoverMatrixTest {
         TestCluster.Run run = TestCluster.run(FailoverMatrix::run, cut.split(" "));
         assertEquals(0, run.code(), run.toString());
         assertEquals(
-                List.of( "disconnect-leader pass"),
+                List.of("disconnect-leader pass"),
                 TestCluster.ofType(run.events(), "matrix-run").stream()
                         .map(cell -> cell.get("fault") + " " + cell.get("verdict"))
                         .toList());

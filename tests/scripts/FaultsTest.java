@@ -1,5 +1,6 @@
 package scripts;
 
+import support.PlantedBrokers;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
@@ -469,7 +470,9 @@ class FaultsTest {
     @Test
     @Order(13)
     void aRoleOfAnotherClusterBreaksNoNodeHere() throws Exception {
-        TestCluster.killNode("controller", "-b", "localhost:9092").exits(12);
+        try (PlantedBrokers other = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            TestCluster.killNode("controller", "-b", other.address()).exits(12);
+        }
         for (int id : NodeSpec.IDS) assertTrue(TestCluster.runs(id));
     }
 }

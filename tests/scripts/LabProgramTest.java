@@ -156,7 +156,9 @@ class LabProgramTest {
                 .exits(Cli.ANOMALY);
 
         Map<?, ?> delivery = (Map<?, ?>) ((List<?>) verdict().get("topics")).get(0);
-        assertEquals(List.of("pass", "all"), List.of(delivery.get("verdict"), verdict().get("acks")));
+        assertEquals(
+                List.of("pass", "all"),
+                List.of(delivery.get("verdict"), verdict().get("acks")));
         assertTrue((int) verdict().get("acknowledged") > 0, verdict().toString());
         assertFalse(TestCluster.isRunning(uniqueArgs));
 

@@ -37,7 +37,8 @@ class LabTerminalTest {
             if (language.equals("ru") && messageKey.startsWith("check.")) {
                 // Few words precede the count, so the rest of the text must match too.
                 String outcome = english.substring(0, english.indexOf(' ') + 1);
-                return outcome + "(?iu)" + Pattern.quote(RUSSIAN.text(messageKey, 0)).replace("0", "\\E\\d.*\\Q");
+                return outcome + "(?iu)"
+                        + Pattern.quote(RUSSIAN.text(messageKey, 0)).replace("0", "\\E\\d.*\\Q");
             }
             return Pattern.quote(text(language)).replace(" 2 s", " \\E([2-9]|\\d{2,})\\Q s");
         }

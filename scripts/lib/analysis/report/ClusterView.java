@@ -63,7 +63,8 @@ public final class ClusterView {
         seen.topics().forEach((topic, partitions) -> {
             for (TopicPartitionInfo partition : partitions) {
                 int id = partition.partition();
-                int leader = partition.leader() == null ? -1 : partition.leader().id();
+                int leader =
+                        partition.leader() == null ? -1 : partition.leader().id();
                 if (!Objects.equals(leaders.put(topic + "-" + id, leader), leader)) {
                     List<Integer> isr = ClusterOverview.ids(partition.isr());
                     List<Integer> replicas = ClusterOverview.ids(partition.replicas());

@@ -19,9 +19,7 @@ public enum ProcessingAnomaly implements Findings.Kind {
     PHANTOM("phantoms", "phantoms", "phantom {record was|records were} processed but can't be found in the topic"),
     LOST_SINCE("lostSince", "lost since", "{record was|records were} lost from the topic after being processed"),
     WITHOUT_OUTPUT(
-            "withoutOutput",
-            "without output",
-            "committed {record is|records are} missing from the output topic"),
+            "withoutOutput", "without output", "committed {record is|records are} missing from the output topic"),
     OUTPUT_TWICE("outputTwice", "output twice", "{record was|records were} written to the output topic twice"),
     ABORTED_OUTPUT("abortedOutputs", "aborted outputs", "aborted {record is|records are} visible in the output topic");
 

@@ -83,8 +83,7 @@ final class CrashScenario {
     }
 
     int reservedRecords() {
-        return faults().mapToInt(Families::reservedRecords)
-                .sum();
+        return faults().mapToInt(Families::reservedRecords).sum();
     }
 
     /** Returns the action directly before one of this scenario's. */

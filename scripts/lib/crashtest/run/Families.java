@@ -1,6 +1,5 @@
 package scripts.lib.crashtest.run;
 
-import scripts.lib.crashtest.faults.Stage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.Family;
+import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.badrecords.BadRecords;
 import scripts.lib.crashtest.faults.dependencies.Dependencies;
 import scripts.lib.crashtest.faults.downtime.Downtimes;
@@ -76,14 +76,14 @@ public final class Families {
     }
 
     static int reservedRecords(ScenarioAction action) {
-return of(action) instanceof CallFaults ? CallFaults.RESERVED_RECORDS : 0;
-}
+        return of(action) instanceof CallFaults ? CallFaults.RESERVED_RECORDS : 0;
+    }
 
-static void onFirstRecords(Stage stage) {
-Dependencies.recordUse(stage);
-}
+    static void onFirstRecords(Stage stage) {
+        Dependencies.recordUse(stage);
+    }
 
-public static Judgement judge(History history) {
+    public static Judgement judge(History history) {
         return new Judgement(history, CHECKS);
     }
 

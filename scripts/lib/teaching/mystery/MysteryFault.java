@@ -19,13 +19,7 @@ import scripts.lib.faults.model.ProcessFault;
 public enum MysteryFault {
     DEAD_BROKER(1, Remedy.SESSION, ProcessFault.KILL, "follower:critical_data-0", "await writes", "await out-of-isr"),
     DEAD_CONTROLLER(
-            1,
-            Remedy.SESSION,
-            ProcessFault.KILL,
-            "controller",
-            "await controller",
-            "await writes",
-            "await out-of-isr"),
+            1, Remedy.SESSION, ProcessFault.KILL, "controller", "await controller", "await writes", "await out-of-isr"),
     PAUSED(2, Remedy.CLIENT, ProcessFault.PAUSE, "follower:critical_data-0", "await out-of-isr", "await writes"),
     TWO_DEAD(1, Remedy.VOTERS, ProcessFault.KILL, "majority", "await no-quorum", "wait 6s"),
     CUT_OFF(

@@ -27,8 +27,8 @@ import scripts.lib.faults.model.Typos;
 
 /** The faults at the calls for one record. */
 public final class CallFaults implements Family {
-/** A step needs this many records of an input file besides its period's share. */
-public static final int RESERVED_RECORDS = TableRun.RESERVED_RECORDS;
+    /** A step needs this many records of an input file besides its period's share. */
+    public static final int RESERVED_RECORDS = TableRun.RESERVED_RECORDS;
 
     private static final StageFault CRASH_POINTS = new StageFault(
             "crash app at each call",

@@ -1,8 +1,8 @@
 package scripts.lib.checks.delivery;
 
-import java.io.File;
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.io.File;
 import java.util.*;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.*;

@@ -1,10 +1,10 @@
 package scripts.lib.checks.delivery;
 
-import scripts.lib.core.cli.TerminalWidth;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
 import org.junit.jupiter.api.*;
+import scripts.lib.core.cli.TerminalWidth;
 
 /**
  * Checks the delivery check without a cluster: each anomaly of docs/reference/checks.md is planted and found, each

@@ -1,6 +1,5 @@
 package scripts.lib.checks.processing;
 
-import scripts.lib.core.cli.TerminalWidth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -19,6 +18,7 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.MemberLedger;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TerminalWidth;
 import support.Repository;
 
 /**

@@ -1,13 +1,13 @@
 package scripts.lib.checks.reported;
 
-import java.util.Set;
-import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TopicReader;

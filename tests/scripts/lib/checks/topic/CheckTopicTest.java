@@ -1,6 +1,5 @@
 package scripts.lib.checks.topic;
 
-import scripts.lib.core.cli.TerminalWidth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TerminalWidth;
 
 /** Checks check-topic's findings from records alone: each finding is planted, and what is legal is not reported. */
 class CheckTopicTest {

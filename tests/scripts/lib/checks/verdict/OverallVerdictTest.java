@@ -1,6 +1,5 @@
 package scripts.lib.checks.verdict;
 
-import scripts.lib.core.cli.TerminalWidth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import scripts.lib.checks.delivery.PlantedVerdicts;
+import scripts.lib.core.cli.TerminalWidth;
 
 /** The last line of a command must agree with its exit code, whatever the order of its checks. */
 class OverallVerdictTest {

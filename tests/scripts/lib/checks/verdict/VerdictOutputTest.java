@@ -1,6 +1,5 @@
 package scripts.lib.checks.verdict;
 
-import scripts.lib.core.cli.TerminalWidth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +20,7 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.EventFields;
 import support.Terminal;
 

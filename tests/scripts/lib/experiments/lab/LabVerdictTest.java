@@ -251,8 +251,7 @@ class LabVerdictTest {
     @Test
     void failsIfUserProducerAlsoConsumesAndSkipsRecords() throws Exception {
         verdict.delivery = deliveryWithLoss("critical_data", 0);
-        verdict.readers =
-                new LabGroupResult(List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
+        verdict.readers = new LabGroupResult(List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
         assertTrue(finalLine().startsWith("FAIL: the consumers skipped 105 records."), finalLine());

@@ -50,8 +50,8 @@ class WitnessedProgramTest {
         var cluster = new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
 
         var command = new ProgramCommand("--producer-command", "sleep " + SLEEP_SECONDS);
-        var config =
-                new WitnessedProgram.Config(command, Map.of(), directory.resolve("ledger"), directory.resolve("log"));
-        return new WitnessedProgram(cluster, config, event -> {}, () -> {});
+        var program = new WitnessedProgram(cluster, command, directory.resolve("ledger"), directory.resolve("log"));
+        program.start(Map.of(), event -> {}, () -> {});
+        return program;
     }
 }

@@ -38,7 +38,8 @@ class InstanceTrafficTest {
         var topic = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                 .setName("in")
                 .setPartitions(List.of(partition));
-        session.request(new TxnOffsetCommitRequestData().setTransactionalId("tx").setTopics(List.of(topic)));
+        session.request(
+                new TxnOffsetCommitRequestData().setTransactionalId("tx").setTopics(List.of(topic)));
     }
 
     private ResponseHandler endTransaction(boolean commits) {

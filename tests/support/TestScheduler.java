@@ -22,8 +22,6 @@ public final class TestScheduler {
     /** These tiers have at most one cluster, and the other lanes only compute. */
     private static final Set<TestTier> SHORT_TIERS = Set.of(TestTier.FAST, TestTier.DEFAULT);
 
-    private static final int PARALLEL_SHORT_LANES = 3;
-
     /**
      * A cluster with clients and watchers needs almost a core for as long as it runs. With more clusters than cores,
      * every test takes longer and therefore uses more CPU time, and nodes miss their heartbeats.
@@ -36,18 +34,18 @@ public final class TestScheduler {
     /** The lanes in the order in which they start. Long ones come first, so that all end at about the same time. */
     public static final List<String> LANES = List.of(
             Tags.README,
+            "shell",
+            "lab",
             Tags.APPS,
             "records",
             "faults",
-            "shell",
+            "releases",
             Tags.DOCKER,
-            "lab",
             "shapes",
             Tags.KUBERNETES,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 0,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 1,
-            "releases",
             "screen",
             Tags.WINDOWS);
 
@@ -92,18 +90,19 @@ public final class TestScheduler {
     }
 
     private void runSideBySide(List<String> lanes) throws Exception {
-        // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
-        Queue<String> exclusive = new ConcurrentLinkedQueue<>();
-        Queue<String> shared = new ConcurrentLinkedQueue<>();
-        for (String lane : lanes) {
-            boolean isExclusive = TestLane.needsCluster(lane) && !TestLane.canIsolate();
-            (isExclusive ? exclusive : shared).add(lane);
-        }
+        Queue<String> withCluster = new ConcurrentLinkedQueue<>();
+        Queue<String> others = new ConcurrentLinkedQueue<>();
+        lanes.forEach(lane -> (TestLane.needsCluster(lane) ? withCluster : others).add(lane));
 
+        // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
+        int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_PARALLEL_CLUSTERS);
+        int clusters = TestLane.canIsolate() ? cores : 1;
+
+        // One further worker uses the time in which the clusters wait for Kafka's timeouts.
         List<Callable<Void>> workers = new ArrayList<>();
-        workers.add(() -> runLanes(List.of(exclusive, shared)));
-        while (workers.size() < parallelLanes()) {
-            workers.add(() -> runLanes(List.of(shared)));
+        while (workers.size() < (cores == 1 ? 1 : cores + 1)) {
+            List<Queue<String>> queues = workers.size() < clusters ? List.of(withCluster, others) : List.of(others);
+            workers.add(() -> runLanes(queues));
         }
 
         ExecutorService executor = Executors.newCachedThreadPool();
@@ -114,14 +113,6 @@ public final class TestScheduler {
         } finally {
             executor.shutdown();
         }
-    }
-
-    private int parallelLanes() {
-        int cores = Runtime.getRuntime().availableProcessors();
-        if (cores > 1 && SHORT_TIERS.contains(options.tier())) {
-            return PARALLEL_SHORT_LANES;
-        }
-        return Math.min(cores, MAX_PARALLEL_CLUSTERS);
     }
 
     private Void runLanes(List<Queue<String>> queues) throws Exception {

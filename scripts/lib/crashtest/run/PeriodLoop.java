@@ -98,6 +98,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private Hook stallLimitSuspension;
 
     private boolean isEndExplained;
+    private boolean hasFailed;
 
     /** Counts the scenario's faults so far, including the skipped ones. */
     private int faultNumber;
@@ -184,13 +185,12 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         period.awaited.close();
         period = null;
 
-        if (app.feeder().count() <= MAX_RECORDS_FOR_PROGRESS) {
-            surroundings.say("  " + ResultTexts.describeLastRow(resultSoFar()));
+        if (app.feeder().count() <= MAX_RECORDS_FOR_PROGRESS
+                || state.plan.limits().failsFast()) {
+            CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
+            surroundings.say("  " + ResultTexts.describeLastRow(soFar));
+            hasFailed = soFar.verdict() == Verdict.Result.FAIL;
         }
-    }
-
-    private CrashResult resultSoFar() {
-        return ResultBuilder.from(Families.judge(app.history()));
     }
 
     private boolean isLastingFaultActive() {
@@ -212,7 +212,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             finishPeriod();
         }
 
-        if (period == null && state.plan.limits().failsFast() && resultSoFar().verdict() == Verdict.Result.FAIL) {
+        if (hasFailed && state.plan.limits().failsFast()) {
             isEndExplained = true;
             app.record(new Entry.Note("--fail-fast skipped the faults after the first failure."));
             throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");

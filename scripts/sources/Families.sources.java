@@ -127,7 +127,6 @@
 //SOURCES ../lib/crashtest/faults/eachcall/TracedCell.java
 //SOURCES ../lib/crashtest/faults/eachcall/Trap.java
 //SOURCES ../lib/crashtest/faults/eachcall/Trial.java
-//SOURCES ../lib/crashtest/faults/kafka/AppWireFaults.java
 //SOURCES ../lib/crashtest/faults/kafka/KafkaFaults.java
 //SOURCES ../lib/crashtest/faults/kafka/KafkaInjector.java
 //SOURCES ../lib/crashtest/faults/kafka/WriteGate.java

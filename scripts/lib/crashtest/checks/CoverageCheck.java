@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.history.Entry;
@@ -48,7 +47,8 @@ final class CoverageCheck implements HistoryCheck {
                     + ", which the application made only after a fault. Combine that fault with 'crash app' in a"
                     + " scenario.");
         }
-        if (writesWithoutAllAcks(history)) {
+        List<String> outputs = history.header.outputs();
+        if (history.anyMatch(Entry.Write.class, write -> write.acks() >= 0 && outputs.contains(write.topic()))) {
             untested.add("Every failure of a leader, although the application can lose writes because it doesn't use"
                     + " acks=all. The step 'cut leader:app from others for 6s' shows that.");
         }
@@ -62,15 +62,6 @@ final class CoverageCheck implements HistoryCheck {
                 .entrySet()
                 .removeIf(first -> first.getValue() == 0 || history.roles.wasUsedWithoutFault(first.getKey()));
         return firstPeriods.keySet();
-    }
-
-    private static boolean writesWithoutAllAcks(History history) {
-        AtomicBoolean isFound = new AtomicBoolean();
-        history.replay(
-                Entry.Write.class,
-                (write, period) -> isFound.compareAndSet(
-                        false, write.acks() >= 0 && history.header.outputs().contains(write.topic())));
-        return isFound.get();
     }
 
     private static List<String> notes(History history) {

@@ -87,8 +87,7 @@ public final class RequestCheck implements HistoryCheck {
     }
 
     private static String describeFirstResponse(History history) {
-        return history.all(Entry.Rejection.class).stream()
-                .findFirst()
+        return history.first(Entry.Rejection.class)
                 .map(first -> "The first such response had the status " + first.status()
                         + (first.body().isEmpty() ? "." : " and the body '" + first.body() + "'."))
                 .orElse("No request got a response.");

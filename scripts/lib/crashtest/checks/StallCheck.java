@@ -3,7 +3,6 @@ package scripts.lib.crashtest.checks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.EventFields;
@@ -51,8 +50,7 @@ public final class StallCheck implements HistoryCheck {
     }
 
     private static Optional<Entry.Stall> first(History history) {
-        return history.all(Entry.Stall.class).stream()
-                .findFirst()
+        return history.first(Entry.Stall.class)
                 .filter(stall -> stall.kind() != StallKind.BAD_RECORD)
                 .map(stall -> recognizeCrashLoop(history, stall));
     }
@@ -146,15 +144,10 @@ public final class StallCheck implements HistoryCheck {
     }
 
     private static boolean hasHandledAny(History history) {
-        Set<Class<?>> signs = history.header.compare() == Compare.IDS
-                ? Set.of(Entry.Commit.class, Entry.Output.class, Entry.SinkChange.class)
-                : Set.of(Entry.Commit.class);
-        AtomicBoolean isFound = new AtomicBoolean();
-        history.replay((entry, period) -> isFound.compareAndSet(
-                false,
-                signs.contains(entry.getClass())
-                        && !(entry instanceof Entry.Output output && output.input() == Entry.NO_INPUT)));
-        return isFound.get();
+        boolean hasOutput = history.header.compare() == Compare.IDS
+                && (history.anyMatch(Entry.Output.class, output -> output.input() != Entry.NO_INPUT)
+                        || history.anyMatch(Entry.SinkChange.class, change -> true));
+        return hasOutput || history.anyMatch(Entry.Commit.class, commit -> true);
     }
 
     private static String adviceFor(Entry.Stall stall) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -45,9 +46,7 @@ public final class History {
 
         hasHttpInput =
                 all(Entry.Feed.class).stream().anyMatch(feed -> feed.topics().isEmpty());
-        header = all(Entry.Header.class).stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("it has no header"));
+        header = first(Entry.Header.class).orElseThrow(() -> new IllegalArgumentException("it has no header"));
         if (header.format() != Entry.Header.FORMAT) {
             throw new IllegalArgumentException("it has format " + header.format() + ", which needs a newer kraft-lab");
         }
@@ -106,6 +105,10 @@ public final class History {
         return entries.stream().anyMatch(kind::isInstance);
     }
 
+    public <T extends Entry> Optional<T> first(Class<T> kind) {
+        return all(kind).stream().findFirst();
+    }
+
     public <T extends Entry> Optional<T> last(Class<T> kind) {
         return all(kind).stream().reduce((first, second) -> second);
     }
@@ -146,7 +149,7 @@ public final class History {
     }
 
     public boolean isMirrored() {
-        return last(Entry.Mirrored.class).isPresent();
+        return has(Entry.Mirrored.class);
     }
 
     public boolean isComplete() {
@@ -155,6 +158,13 @@ public final class History {
 
     public boolean hasEnded(Entry.Ending ending) {
         return last(Entry.End.class).filter(end -> end.ending() == ending).isPresent();
+    }
+
+    /** Unlike {@link #has}, this also searches the entries that come with each record. */
+    public <T extends Entry> boolean anyMatch(Class<T> kind, Predicate<T> test) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        replay(kind, (entry, period) -> isFound.compareAndSet(false, test.test(entry)));
+        return isFound.get();
     }
 
     /** Visits every entry with the number of its period. An entry between two periods belongs to the later one. */

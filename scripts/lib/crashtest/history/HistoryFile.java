@@ -1,15 +1,13 @@
 package scripts.lib.crashtest.history;
 
+import java.io.FileReader;
+import java.io.FileWriter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.Closeable;
-import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -44,7 +42,7 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     public HistoryFile(Path directory, EntryCodec codec) throws IOException {
         this.codec = codec;
         file = directory.resolve(NAME);
-        out = new BufferedWriter(new OutputStreamWriter(new FileOutputStream(file.toFile()), UTF_8));
+        out = new BufferedWriter(new FileWriter(file.toFile(), UTF_8));
     }
 
     /** The callers are callbacks that can't handle an error, so {@link #flush} reports it. */
@@ -143,8 +141,7 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     /** Ignores a last line that is cut off, because a killed run leaves one. */
     private static void replay(Path file, long length, EntryCodec codec, Consumer<Entry> visitor) {
         long lineNumber = 0;
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(new FileInputStream(file.toFile()), UTF_8))) {
+        try (BufferedReader lines = new BufferedReader(new FileReader(file.toFile(), UTF_8))) {
             long position = 0;
             String line = lines.readLine();
             while (line != null && position < length) {

@@ -208,12 +208,9 @@ final class InputSource {
         read.warning().ifPresent(remarks);
         size = read.records().size();
         if (!areTemplates(read)) {
-            if (read.records().stream().anyMatch(Template::hasId)) {
-                throw new Cli.Exit(
-                        Cli.USAGE,
-                        "Only some records in " + value(FILE).orElseThrow()
-                                + " contain {id}. Use it in all or in none.");
-            }
+            require(
+                    read.records().stream().noneMatch(Template::hasId),
+                    "Only some records in " + value(FILE).orElseThrow() + " contain {id}. Use it in all or in none.");
             return read;
         }
 
@@ -252,12 +249,7 @@ final class InputSource {
         });
 
         // As in a file, an empty key is null.
-        byte[] key = has(KEY)
-                ? value(KEY)
-                        .filter(text -> !text.isEmpty())
-                        .map(text -> text.getBytes(UTF_8))
-                        .orElse(null)
-                : record.key();
-        return new AppRecord(key, record.value(), headers);
+        byte[] key = value(KEY).map(text -> text.getBytes(UTF_8)).orElse(record.key());
+        return new AppRecord(has(KEY) && key.length == 0 ? null : key, record.value(), headers);
     }
 }

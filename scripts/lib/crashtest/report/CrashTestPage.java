@@ -58,11 +58,9 @@ record CrashTestPage(String runName, CrashResult result, Timeline timeline) {
 
         ResultTexts.describeOutputs(result).ifPresent(counts -> main.add(Html.of("p", counts)));
         if (!result.remarks().untested().isEmpty()) {
-            main.add(Html.of("h2", "Not tested"))
-                    .add(Html.of("ul")
-                            .addAll(result.remarks().untested().stream()
-                                    .map(text -> Html.of("li", text))
-                                    .toList()));
+            Html list = Html.of("ul");
+            result.remarks().untested().forEach(text -> list.add(Html.of("li", text)));
+            main.add(Html.of("h2", "Not tested")).add(list);
         }
 
         ResultTexts.examples(result, SHOWN_EXAMPLES)
@@ -80,11 +78,9 @@ record CrashTestPage(String runName, CrashResult result, Timeline timeline) {
     }
 
     private static Html legend() {
-        return Html.of("p")
-                .with("class", "legend")
-                .addAll(LEGEND.stream()
-                        .map(entry -> Html.of("span", entry.get(1)).with("class", entry.get(0)))
-                        .toList());
+        Html legend = Html.of("p").with("class", "legend");
+        LEGEND.forEach(entry -> legend.add(Html.of("span", entry.get(1)).with("class", entry.get(0))));
+        return legend;
     }
 
     private Html table() {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
-import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Differences.Kind;
 import scripts.lib.crashtest.history.Compare;
 
 /** The tables and sentences that the terminal and the HTML report have in common. Most texts aren't escaped. */
@@ -44,7 +44,7 @@ public final class ResultTexts {
                 case DUPLICATED -> "First duplicated " + noun;
                 case WRONG -> compare == Compare.FINAL_VALUES ? "First wrong values" : "First unexpected records";
             };
-            boolean fails = kind != Differences.Kind.DUPLICATED
+            boolean fails = kind != Kind.DUPLICATED
                     || result.rules().guarantee().forbidsDuplicates();
             if (fails && !tally.examples().isEmpty()) {
                 examples.put(heading, tally.examples().stream().limit(limit).toList());
@@ -55,18 +55,11 @@ public final class ResultTexts {
 
     /** Returns the headings, followed by one row for each fault. */
     static List<List<String>> table(CrashResult result) {
-        Map<Differences.Kind, String> columns = new EnumMap<>(
+        Map<Kind, String> columns = new EnumMap<>(
                 switch (result.rules().compare()) {
-                    case IDS -> Map.of(Differences.Kind.LOST, "LOST", Differences.Kind.DUPLICATED, "DUPLICATED");
-                    case RECORDS ->
-                        Map.of(
-                                Differences.Kind.LOST,
-                                "LOST",
-                                Differences.Kind.DUPLICATED,
-                                "DUPLICATED",
-                                Differences.Kind.WRONG,
-                                "UNEXPECTED");
-                    case FINAL_VALUES -> Map.of(Differences.Kind.WRONG, "WRONG VALUES");
+                    case IDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED");
+                    case RECORDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED", Kind.WRONG, "UNEXPECTED");
+                    case FINAL_VALUES -> Map.of(Kind.WRONG, "WRONG VALUES");
                 });
 
         List<List<String>> rows = new ArrayList<>();

@@ -16,6 +16,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.live.AppSetup;
 import scripts.lib.crashtest.faults.Step;
+import scripts.lib.crashtest.input.HttpInput;
 import scripts.lib.crashtest.options.InputOptions;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
@@ -147,12 +148,7 @@ final class CrashScenario {
         if (running.isEmpty()) {
             return Optional.of("This would remove the last instance. Use 'stop app' to restart it instead.");
         }
-        if (running.size() > 1
-                && setup.run()
-                        .input()
-                        .http()
-                        .filter(http -> !http.hasAddressForEachInstance())
-                        .isPresent()) {
+        if (running.size() > 1 && !setup.run().input().http().stream().allMatch(HttpInput::hasAddressForEachInstance)) {
             return Optional.of(InputOptions.NEEDS_PORT_FOR_EACH_INSTANCE);
         }
         return running.size() > 1 && setup.listenPort() != 0

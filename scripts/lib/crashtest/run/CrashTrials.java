@@ -111,10 +111,9 @@ public final class CrashTrials extends Trials {
                 .filter(kind -> kind.equals("stall") ? verdict.has(kind) : verdict.whole(kind, 0) > 0)
                 .limit(1)
                 .collect(Collectors.toSet());
-        List<String> rows = verdict.objects("faults").stream()
-                .map(row -> row.text("result"))
-                .toList();
-        Set<Long> skippedLines = verdict.objects("faults").stream()
+        List<Event> faults = verdict.objects("faults");
+        List<String> rows = faults.stream().map(row -> row.text("result")).toList();
+        Set<Long> skippedLines = faults.stream()
                 .filter(row -> row.text("result").equals("skipped"))
                 .map(row -> row.whole("line"))
                 .collect(Collectors.toSet());
@@ -122,7 +121,7 @@ public final class CrashTrials extends Trials {
         // Only the row of a fault that was injected has a recovery time.
         boolean isSkipped = !skippedLines.isEmpty()
                 && Set.of("pass", "skipped").containsAll(rows)
-                && verdict.objects("faults").stream().noneMatch(row -> row.has("recoveryMs"));
+                && faults.stream().noneMatch(row -> row.has("recoveryMs"));
         boolean hasRecovered = isSkipped
                 || (!verdict.text("verdict").equals("incomplete")
                         && !rows.contains("incomplete")

@@ -34,7 +34,6 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
     private static final String OPTIONS_FILE = "crash-test.args";
 
     /** Returns the exit code, which is 0 only if the options are enough for a test. */
-    @SuppressWarnings("try") // Some resources are only closed.
     public int run() throws Exception {
         options.validate();
         Timeouts timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);

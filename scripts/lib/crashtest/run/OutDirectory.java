@@ -67,7 +67,6 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
         }
     }
 
-    @SuppressWarnings("try") // The lock is only held.
     private void deleteEarlierResults() throws IOException, InterruptedException {
         try (RunLock lock = RunLock.take(path, "The directory " + path, "a crash-test that replaces a run")) {
             delete(findEarlierResults(path));

@@ -43,7 +43,6 @@ record ReferenceRuns(
         }
     }
 
-    @SuppressWarnings("try") // Some resources are only closed.
     private AppSession run(int number, History recorded, AppSession previous) throws Exception {
         common.say("Reference run %d without faults ...", number);
         Path directory = Files.createDirectories(HistoryFile.referenceDirectory(folder.file(""), number));

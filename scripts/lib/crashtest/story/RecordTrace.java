@@ -103,13 +103,11 @@ public record RecordTrace(
 
     /** An unusual write to the same dependency may be a retry in another form, unless the call is retried too. */
     private boolean mayHaveReplaced(Attempt hit) {
-        RecordTrace sameDelivery = before(Delivery.class::isInstance);
+        List<Attempt> sameDelivery =
+                before(Delivery.class::isInstance).all(Attempt.class).toList();
         return !hit.name().goesToKafka()
-                && sameDelivery
-                        .all(Attempt.class)
-                        .noneMatch(later -> later.usual().equals(hit.usual()))
-                && sameDelivery
-                        .all(Attempt.class)
+                && sameDelivery.stream().noneMatch(later -> later.usual().equals(hit.usual()))
+                && sameDelivery.stream()
                         .anyMatch(later -> later.usual().isEmpty()
                                 && later.name().mayWrite()
                                 && later.outcome().reachedServer

@@ -51,10 +51,9 @@ final class BadRecordCheck {
             }
         }
 
-        history.all(Entry.Stall.class).stream()
-                .limit(1)
+        history.first(Entry.Stall.class)
                 .filter(stall -> stall.kind() == Entry.StallKind.BAD_RECORD)
-                .forEach(stall -> findings.add(
+                .ifPresent(stall -> findings.add(
                         new Finding.Doubt("The input never drained. The application stopped at a bad record"
                                 + StallCheck.placeOf(history, stall)
                                 + ". That may be by design, but its offset couldn't be moved past the record.")));

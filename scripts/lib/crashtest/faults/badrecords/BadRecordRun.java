@@ -32,7 +32,6 @@ final class BadRecordRun {
         inputs = progress.inputs;
     }
 
-    @SuppressWarnings("try") // The hook is only closed.
     void feed(BadRecordKind kind) throws Exception {
         // A repeated event is valid, so a stop at it is a failure like any other. With --max-stall, every stop is.
         boolean mayStop =

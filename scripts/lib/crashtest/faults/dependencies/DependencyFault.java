@@ -95,21 +95,6 @@ public final class DependencyFault extends ApplicationFault {
     }
 
     private static Toxics.Dependent progressOf(Stage stage) {
-        return new Toxics.Dependent() {
-            @Override
-            public boolean isStarting() {
-                return stage.instances.isAnyStarting();
-            }
-
-            @Override
-            public int fedRecords() {
-                return stage.progress.fed();
-            }
-
-            @Override
-            public int handledRecords() {
-                return stage.progress.handledPrefix();
-            }
-        };
+        return new Toxics.Dependent(stage.instances::isAnyStarting, stage.progress::fed, stage.progress::handledPrefix);
     }
 }

@@ -32,7 +32,6 @@ public final class HungCall {
 
     private HungCall() {}
 
-    @SuppressWarnings("try") // The hooks are only closed.
     static void inject(Stage stage, Server server) throws Exception {
         int first = stage.progress.handledPrefix();
         CompletableFuture<String> hit = new CompletableFuture<>();

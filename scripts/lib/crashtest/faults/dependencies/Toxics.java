@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.history.RunClock;
@@ -94,15 +96,12 @@ final class Toxics {
         }
     }
 
-    /** The application's progress. Its methods must be thread-safe. */
-    interface Dependent {
-        boolean isStarting();
-
-        int fedRecords();
-
-        /** Returns how many of the first input records have been committed, or have their output. */
-        int handledRecords();
-    }
+    /**
+     * The application's progress. The suppliers must be thread-safe.
+     *
+     * @param handledRecords how many of the first input records have been committed, or have their output
+     */
+    record Dependent(BooleanSupplier isStarting, IntSupplier fedRecords, IntSupplier handledRecords) {}
 
     /**
      * Drops the response to one call of each kind. A single lost response would usually be that of a harmless call,
@@ -133,14 +132,14 @@ final class Toxics {
         @Override
         public synchronized boolean dropsResponse(Call call) {
             // The calls of a restart, such as migrations, have nothing to do with the records.
-            if (app.isStarting() || !isNewKind(call)) {
+            if (app.isStarting.getAsBoolean() || !isNewKind(call)) {
                 return false;
             }
 
             hits.add(call);
             hit();
             endAfter(RECOVERY_TIMEOUT);
-            pendingRecords = OptionalInt.of(app.fedRecords());
+            pendingRecords = OptionalInt.of(app.fedRecords.getAsInt());
             return true;
         }
 
@@ -158,7 +157,7 @@ final class Toxics {
         /** Further calls don't show a recovery, because a health check goes on while the application backs off. */
         @Override
         synchronized void onPoll() {
-            if (pendingRecords.isPresent() && app.handledRecords() >= pendingRecords.getAsInt()) {
+            if (pendingRecords.isPresent() && app.handledRecords.getAsInt() >= pendingRecords.getAsInt()) {
                 pendingRecords = OptionalInt.empty();
                 endAfter(QUIET_TIME);
             }

@@ -118,6 +118,6 @@ public final class CallFaults implements Family {
 
     /** Reads the table from a stored verdict, for a run whose history is missing. */
     public static List<Section> readSections(Event verdict) {
-        return CallTable.read(verdict).stream().toList();
+        return CallTable.read(verdict);
     }
 }

@@ -27,7 +27,6 @@ final class CallRecorder implements Interceptor {
     private static final int MAX_CALLS = 400;
 
     private final Stage stage;
-    private final Background background;
     private final Set<CallName> usualNames;
     private final Set<Integer> followed = new HashSet<>();
 
@@ -43,9 +42,8 @@ final class CallRecorder implements Interceptor {
     private int calls;
     private int failedCalls;
 
-    CallRecorder(Stage stage, Background background, List<Point> usual) {
+    CallRecorder(Stage stage, List<Point> usual) {
         this.stage = stage;
-        this.background = background;
         usualNames = usual.stream().map(Point::genericName).collect(Collectors.toSet());
     }
 
@@ -87,7 +85,7 @@ final class CallRecorder implements Interceptor {
         Set<Integer> inputs = new HashSet<>(call.inputs());
         if (call.genericName().endsTransaction()) {
             inputs.addAll(inputsByConnection.getOrDefault(call.connection(), Set.of()));
-        } else if (!background.includes(call)) {
+        } else if (!trap.sequence.background.includes(call)) {
             stage.plan.records().sourcesIn(call.content().getBytes(ISO_8859_1)).forEach(inputs::add);
         }
         if (trap.sequence.containsId(call.content())) {
@@ -96,7 +94,7 @@ final class CallRecorder implements Interceptor {
 
         if (!inputs.isEmpty()) {
             inputs.stream().filter(followed::contains).forEach(index -> record(index, call, result));
-        } else if (background.includes(call)) {
+        } else if (trap.sequence.background.includes(call)) {
             openPolls.put(call.connection(), call);
         } else if (usualNames.contains(call.genericName()) && call.genericName().doesWork()) {
             boolean isAlone = stage.progress.fed() <= input + 1;

@@ -12,15 +12,17 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.CallName;
+import scripts.lib.crashtest.calls.Interceptor;
+import scripts.lib.crashtest.calls.Treatment;
 
 /** Picks the calls for one record out of an application's traffic. This class is thread-safe. */
-final class CallSequence {
+final class CallSequence implements Interceptor {
     private static final int UNIQUE_ID_LENGTH = 10;
 
     /** One of the record's calls, with the labels of the requests that were sent together with it. */
     record Match(Point point, Call call, Set<String> batch) {}
 
-    private final Background background;
+    final Background background;
     private final String id;
     private final Predicate<Call> isForOtherRecords;
     private final List<Match> matches = new ArrayList<>();
@@ -35,6 +37,12 @@ final class CallSequence {
         this.background = background;
         this.id = id;
         this.isForOtherRecords = isForOtherRecords;
+    }
+
+    @Override
+    public Treatment treat(Call call) {
+        add(call);
+        return Treatment.Plain.FORWARD;
     }
 
     /** Returns nothing for a call that doesn't concern the record. */
@@ -93,7 +101,8 @@ final class CallSequence {
     }
 
     /** A poll looks the same with and without a record. Only its response shows that it has fetched one. */
-    synchronized void onResponse(Object connection, String bytes) {
+    @Override
+    public synchronized void onResponse(Object connection, String bytes) {
         Call call = latestCalls.get(connection);
         if (call == null) {
             return;
@@ -113,7 +122,8 @@ final class CallSequence {
         }
     }
 
-    synchronized void onJoined(Object connection, String label) {
+    @Override
+    public synchronized void onJoined(Object connection, String label) {
         matches.stream()
                 .filter(match -> match.call == latestCalls.get(connection))
                 .forEach(match -> match.batch.add(label));

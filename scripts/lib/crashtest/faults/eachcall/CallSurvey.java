@@ -87,7 +87,7 @@ final class CallSurvey {
 
     private void probe() throws Exception {
         CallSequence sequence = records.nextSequence();
-        try (Hook observer = stage.calls.intercept(Trap.observing(sequence))) {
+        try (Hook observer = stage.calls.intercept(sequence)) {
             records.feedAndMeasure();
         }
 

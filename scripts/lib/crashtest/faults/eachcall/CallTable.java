@@ -53,7 +53,7 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
         }
     }
 
-    static Optional<Section> read(Event verdict) {
+    static List<Section> read(Event verdict) {
         List<Row> rows = new ArrayList<>();
         for (Event row : verdict.objects(verdict.has(FIELD) ? FIELD : CRASH_FIELD)) {
             List<Event> cells = verdict.has(FIELD) ? row.objects("cells") : List.of(row);
@@ -63,7 +63,7 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                     row.text("call"),
                     cells.stream().map(CallTable::readCell).toList()));
         }
-        return rows.isEmpty() ? Optional.empty() : Optional.of(new CallTable(rows, ResultJson.guaranteeOf(verdict)));
+        return rows.isEmpty() ? List.of() : List.of(new CallTable(rows, ResultJson.guaranteeOf(verdict)));
     }
 
     private static Cell readCell(Event cell) {

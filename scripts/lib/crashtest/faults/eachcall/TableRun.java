@@ -88,7 +88,7 @@ final class TableRun {
                     survey.batchOf(point).map(this::hide).toList()));
         }
 
-        recorder = new CallRecorder(stage, records.background, points);
+        recorder = new CallRecorder(stage, points);
         testAll(tested);
     }
 
@@ -250,7 +250,7 @@ final class TableRun {
     private boolean tryHit(CallFault fault, Point point) throws Exception {
         int input = stage.progress.fed();
         Trial trial = newTrial(fault);
-        Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, stage.clock);
+        Trap trap = new Trap(records.nextSequence(), point, trial, stage.clock);
 
         recorder.beginCell(trap);
         try (Hook hook = stage.calls.intercept(recorder)) {

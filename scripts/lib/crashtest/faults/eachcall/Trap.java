@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Interceptor;
 import scripts.lib.crashtest.calls.Treatment;
@@ -28,13 +27,12 @@ final class Trap implements Interceptor {
     }
 
     final CallSequence sequence;
-    private final Predicate<Point> isTarget;
+    private final Point target;
     private final Action action;
 
     /** When each connection began to wait for a response, for the dependency calls after the hit. */
     private final Map<Object, Long> waitingSinceNanos = new ConcurrentHashMap<>();
 
-    private final Background background;
     private final RunClock clock;
     private volatile Optional<Call> hit = Optional.empty();
     private volatile boolean hasSeenOtherWork;
@@ -42,17 +40,11 @@ final class Trap implements Interceptor {
     private boolean isArmed = true;
     private boolean isRemoved;
 
-    Trap(CallSequence sequence, Predicate<Point> isTarget, Action action, Background background, RunClock clock) {
+    Trap(CallSequence sequence, Point target, Action action, RunClock clock) {
         this.sequence = sequence;
-        this.isTarget = isTarget;
+        this.target = target;
         this.action = action;
-        this.background = background;
         this.clock = clock;
-    }
-
-    /** Returns an interceptor that only fills the sequence. */
-    static Interceptor observing(CallSequence sequence) {
-        return new Trap(sequence, point -> false, call -> Treatment.Plain.FORWARD, new Background(), RunClock.SYSTEM);
     }
 
     @Override
@@ -61,13 +53,13 @@ final class Trap implements Interceptor {
             return Treatment.Plain.FORWARD;
         }
         if (hit.isPresent()) {
-            if (!background.includes(call) && !call.genericName().goesToKafka()) {
+            if (!sequence.background.includes(call) && !call.genericName().goesToKafka()) {
                 hasSeenOtherWork |= !call.genericName().delimitsTransaction() && !sequence.isLateWork(call);
                 waitingSinceNanos.put(call.connection(), clock.nanoTime());
             }
             return sequence.isIdlePoll(call) ? action.onIdlePoll(hit.get(), call) : action.afterHit(hit.get(), call);
         }
-        if (!isArmed || sequence.add(call).filter(isTarget).isEmpty()) {
+        if (!isArmed || sequence.add(call).filter(target::equals).isEmpty()) {
             return Treatment.Plain.FORWARD;
         }
 

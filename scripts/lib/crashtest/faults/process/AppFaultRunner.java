@@ -18,7 +18,7 @@ import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.FaultTask;
 
 /** Injects the faults that affect the application's processes. */
-final class AppFaultRunner implements Injector, AppFault.Runner {
+record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
     /** This outlasts the default interval of automatic commits, which is five seconds. */
     private static final Duration MIN_HOLD = Duration.ofSeconds(6);
 
@@ -38,12 +38,6 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
 
     /** Without commits to aim at, the crashes are spread over this time after a burst of input. */
     private static final Duration BURST_WINDOW = Duration.ofMillis(100);
-
-    private final Stage stage;
-
-    AppFaultRunner(Stage stage) {
-        this.stage = stage;
-    }
 
     @Override
     public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
@@ -84,7 +78,6 @@ final class AppFaultRunner implements Injector, AppFault.Runner {
                 : stage.instances.busiest();
     }
 
-    @SuppressWarnings("try") // One hook may have to go early, and the other one only has to exist.
     private void aimCrash(Instance instance, AppChange request) throws Exception {
         CrashTrigger trigger = new CrashTrigger(request.kind(), instance);
         Duration timeout = stage.timeouts.triggerTimeout();

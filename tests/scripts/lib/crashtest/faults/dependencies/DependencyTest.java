@@ -1,5 +1,7 @@
 package scripts.lib.crashtest.faults.dependencies;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -165,7 +167,7 @@ class DependencyTest {
 
     @Test
     void oneResponseOfEachKindIsDroppedAfterTheServerHasHandledTheCall() {
-        new Toxics.LostResponses(dependency, RunClock.SYSTEM, new OneRecordApp()).start();
+        new Toxics.LostResponses(dependency, RunClock.SYSTEM, oneRecordApp(() -> 0)).start();
 
         assertEquals(
                 List.of(false, false, true, true),
@@ -175,8 +177,8 @@ class DependencyTest {
 
     @Test
     void responsesAreDroppedUntilTheApplicationHasCaughtUp() throws Exception {
-        OneRecordApp app = new OneRecordApp();
-        Toxic drop = new Toxics.LostResponses(dependency, RunClock.SYSTEM, app);
+        AtomicInteger handledRecords = new AtomicInteger();
+        Toxic drop = new Toxics.LostResponses(dependency, RunClock.SYSTEM, oneRecordApp(handledRecords::get));
         drop.start();
         assertFalse(succeeds("health"));
 
@@ -185,7 +187,7 @@ class DependencyTest {
         TestCluster.await("the health checks", () -> succeeds("health") && System.nanoTime() > endNanos);
         assertFalse(succeeds("charge the card"));
 
-        app.handled = 1;
+        handledRecords.set(1);
         TestCluster.await("the end of the fault", () -> !drop.isActive());
     }
 
@@ -208,7 +210,7 @@ class DependencyTest {
         List<String> failed = new ArrayList<>();
         for (int record = 0; record < 40; record++) {
             if (record == 20) {
-                new Toxics.LostResponses(dependency, RunClock.SYSTEM, new OneRecordApp()).start();
+                new Toxics.LostResponses(dependency, RunClock.SYSTEM, oneRecordApp(() -> 0)).start();
             }
             for (String method : List.of("read", "reserve", "charge")) {
                 if (!rpcSucceeds(method, customer(record))) {
@@ -222,7 +224,7 @@ class DependencyTest {
 
     @Test
     void endlessKindsNeitherProlongTheFaultNorCrowdOutAnotherLabel() {
-        new Toxics.LostResponses(dependency, RunClock.SYSTEM, new OneRecordApp()).start();
+        new Toxics.LostResponses(dependency, RunClock.SYSTEM, oneRecordApp(() -> 0)).start();
 
         long failures = IntStream.range(0, 100)
                 .filter(record -> !rpcSucceeds("read", customer(record)))
@@ -232,22 +234,7 @@ class DependencyTest {
         assertFalse(succeeds("PUT /orders HTTP/1.1\r\n\r"));
     }
 
-    private final class OneRecordApp implements Toxics.Dependent {
-        volatile int handled;
-
-        @Override
-        public boolean isStarting() {
-            return false;
-        }
-
-        @Override
-        public int fedRecords() {
-            return 1;
-        }
-
-        @Override
-        public int handledRecords() {
-            return handled;
-        }
+    private static Toxics.Dependent oneRecordApp(IntSupplier handledRecords) {
+        return new Toxics.Dependent(() -> false, () -> 1, handledRecords);
     }
 }

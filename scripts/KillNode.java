@@ -1780,10 +1780,8 @@ public class KillNode implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
+            var accepted = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
+            for (Endpoint.State state : accepted.toList()) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }
@@ -2747,8 +2745,6 @@ public class KillNode implements Callable<Integer> {
         private static final long FILE_IN_USE_TIMEOUT_NANOS = 5_000_000_000L;
         private static final long FILE_IN_USE_RETRY_MS = 20;
 
-        private OperatingSystem() {}
-
         /** Returns true if a process can be paused or asked to shut down. Windows can only kill a process. */
         public static boolean hasSignals() {
             return !IS_WINDOWS;
@@ -3254,8 +3250,6 @@ public class KillNode implements Callable<Integer> {
                 AclEntryPermission.DELETE_CHILD,
                 AclEntryPermission.WRITE_ACL,
                 AclEntryPermission.WRITE_OWNER);
-
-        private WindowsAcl() {}
 
         /** Returns true if the file system has ACLs instead of POSIX permissions. */
         public static boolean governs(Path path) {

@@ -1221,10 +1221,8 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
+            var accepted = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
+            for (Endpoint.State state : accepted.toList()) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }
@@ -2089,7 +2087,6 @@ public class WatchIsr implements Callable<Integer> {
 
     /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
-
         private final String fileDescriptor;
 
         /** This is null until it is first needed, because finding it out starts a process. */
@@ -2150,7 +2147,8 @@ public class WatchIsr implements Callable<Integer> {
 
         public static final PrintWriter ERR = newWriter(System.err);
 
-        public static final boolean COLOR_ENABLED = getenvOrEmpty("NO_COLOR").isEmpty();
+        public static final boolean COLOR_ENABLED =
+                System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
 
         /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
         public static final boolean SUPPORTS_UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
@@ -2300,29 +2298,20 @@ public class WatchIsr implements Callable<Integer> {
         /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */
         private static PrintWriter newWriter(PrintStream stream) {
             Charset charset = Charset.forName(stdoutEncoding());
-            // Compare the canonical name, because newer Java versions report ASCII under an alias.
-            boolean isAscii = charset.name().equals("US-ASCII");
-            return new StandardStream(stream, isAscii ? UTF_8 : charset);
+            return new StandardStream(stream, charset.equals(US_ASCII) ? UTF_8 : charset);
         }
 
         private static String stdoutEncoding() {
             return System.getProperty(
                     "stdout.encoding", Charset.defaultCharset().name());
         }
-
-        private static String getenvOrEmpty(String name) {
-            return Objects.requireNonNullElse(System.getenv(name), "");
-        }
     }
 
     /** Measures the terminal's width, and wraps lines that exceed it. */
     public static final class TerminalWidth {
-
         static final Size DEFAULT_SIZE = new Size(24, 80);
 
         record Size(int rows, int columns) {}
-
-        private TerminalWidth() {}
 
         /** Returns the fallback if the terminal doesn't report its size. */
         static Size readSize(Size fallback) {

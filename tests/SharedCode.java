@@ -141,13 +141,22 @@ final class SharedCode {
         private boolean isNeeded(Tree member) {
             if (member instanceof MethodTree method) {
                 boolean isConstructor = method.getReturnType() == null;
-                return isConstructor || isUsed(method.getName().toString(), method.getModifiers());
+                return isConstructor
+                        ? !isPlaceholder(method)
+                        : isUsed(method.getName().toString(), method.getModifiers());
             }
             if (member instanceof VariableTree field) {
                 return isUsed(field.getName().toString(), field.getModifiers());
             }
             return !(member instanceof ClassTree type)
                     || isUsed(type.getSimpleName().toString(), type.getModifiers());
+        }
+
+        /** A utility class hides its default constructor, which has no effect on the script around a copy. */
+        private static boolean isPlaceholder(MethodTree constructor) {
+            return constructor.getModifiers().getFlags().contains(Modifier.PRIVATE)
+                    && constructor.getParameters().isEmpty()
+                    && constructor.getBody().getStatements().isEmpty();
         }
 
         /** Options and overriding methods are used without being named, and both have an annotation. */
@@ -179,7 +188,7 @@ final class SharedCode {
             String declaration = source.text()
                     .substring(source.text().indexOf("/**"), bodyStart)
                     .replaceFirst("(?m)^public (?=(final )?class)", "public static ");
-            return "\n\n" + declaration + members() + "\n}";
+            return "\n\n" + declaration + "\n" + members().stripLeading() + "\n}";
         }
     }
 

@@ -21,7 +21,8 @@ public final class StatusArea {
 
     public static final PrintWriter ERR = newWriter(System.err);
 
-    public static final boolean COLOR_ENABLED = getenvOrEmpty("NO_COLOR").isEmpty();
+    public static final boolean COLOR_ENABLED =
+            System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
 
     /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
     public static final boolean SUPPORTS_UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
@@ -217,16 +218,10 @@ public final class StatusArea {
     /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */
     private static PrintWriter newWriter(PrintStream stream) {
         Charset charset = Charset.forName(stdoutEncoding());
-        // Compare the canonical name, because newer Java versions report ASCII under an alias.
-        boolean isAscii = charset.name().equals("US-ASCII");
-        return new StandardStream(stream, isAscii ? UTF_8 : charset);
+        return new StandardStream(stream, charset.equals(US_ASCII) ? UTF_8 : charset);
     }
 
     private static String stdoutEncoding() {
         return System.getProperty("stdout.encoding", Charset.defaultCharset().name());
-    }
-
-    private static String getenvOrEmpty(String name) {
-        return Objects.requireNonNullElse(System.getenv(name), "");
     }
 }

@@ -23,9 +23,9 @@ import java.util.concurrent.Semaphore;
 import org.opentest4j.TestAbortedException;
 import scripts.Outages;
 import scripts.Report;
-import scripts.lib.analysis.report.LivePage;
 import scripts.lib.checks.delivery.ScaleTest;
 import scripts.lib.cluster.logs.LogExplainer;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Messages;
 import support.Browser;
 import support.PlantedEvents;
@@ -155,7 +155,7 @@ class Scale {
                                     .filter(line -> line.startsWith("data: "))
                                     .distinct()
                                     .forEach(version -> notifications.release()),
-                            task -> LivePage.daemon("reader", task).start());
+                            task -> Daemons.start("reader", task));
         }
 
         notifications.acquire(DASHBOARD_READERS);

@@ -148,9 +148,7 @@ public class CheckDelivery implements Callable<Integer> {
         }
 
         Set<String> where = topics.explicitTopics();
-        if (where.isEmpty()) {
-            throw new Cli.Exit(Cli.USAGE, "--stored needs --topic. Specify the topics that your program wrote to.");
-        }
+        Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         LogFiles.readAll(files(), said);

@@ -194,9 +194,7 @@ public class CompareSettings implements Callable<Integer> {
 
     /** Runs all rounds and emits {@code comparison} for each row with a ratio. */
     List<Row> compare() throws Exception {
-        if (rounds < 2) {
-            throw new Cli.Exit(2, "--rounds must be at least 2, because one round gives no confidence interval.");
-        }
+        Cli.require(rounds >= 2, "--rounds must be at least 2, because one round gives no confidence interval.");
         Map<String, String> compared = byLetter();
         compared.values().forEach(CompareSettings::properties);
         Map<String, List<PerfTest.Summary>> runs = runAll(compared);

@@ -27,6 +27,7 @@ import picocli.CommandLine.Model.*;
 import picocli.CommandLine.Parameters;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.StandardStream;
@@ -81,10 +82,7 @@ public class Completion implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (common.json) {
-            throw new Cli.Exit(
-                    Cli.USAGE, "The completion command doesn't support --json, because a shell reads its output.");
-        }
+        Cli.require(!common.json, "The completion command doesn't support --json, because a shell reads its output.");
         switch (what) {
             case BASH, ZSH -> common.out.print(script());
             case FISH -> common.out.print(fishScript());
@@ -104,9 +102,7 @@ public class Completion implements Callable<Integer> {
     private Collection<String> names() throws Exception {
         long limitMs = 2 * common.options.timeout.toMillis(); // classes have to be loaded, too
         FutureTask<Collection<String>> asking = new FutureTask<>(() -> what == What.NODES ? nodes() : topics());
-        Thread thread = new Thread(asking, "names");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("names", asking);
         try {
             return asking.get(limitMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

@@ -23,7 +23,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LiveCluster;
-import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
@@ -31,6 +30,7 @@ import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.StandardStream;
 
 /**
@@ -123,7 +123,7 @@ public class Dashboard implements Callable<Integer> {
                 common.say("The dashboard can't monitor the %s: %s", name, problem);
             }
         };
-        LivePage.daemon(name, () -> LiveCluster.repeat(pause, poll, warn)).start();
+        Daemons.start(name, () -> LiveCluster.repeat(pause, poll, warn));
     }
 
     private void watchCluster(ReportRun run) throws Exception {

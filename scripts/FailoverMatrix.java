@@ -134,9 +134,9 @@ public class FailoverMatrix implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        MatrixChoice.require(choice.repeat > 0 && choice.rate > 0, "--repeat and --rate must be greater than 0.");
+        Cli.require(choice.repeat > 0 && choice.rate > 0, "--repeat and --rate must be greater than 0.");
         boolean isRateGiven = common.spec.commandLine().getParseResult().hasMatchedOption("--rate");
-        MatrixChoice.require(
+        Cli.require(
                 !isRateGiven || choice.rateOfRuns() > 0,
                 "--rate applies only to the built-in producer. Remove either --rate or "
                         + (choice.hasPrograms() ? "--programs." : "--producer-command."));
@@ -160,7 +160,7 @@ public class FailoverMatrix implements Callable<Integer> {
 
     /** Has the programs of a list meet the same faults, on clusters of their own. */
     private int comparePrograms() throws Exception {
-        MatrixChoice.require(
+        Cli.require(
                 givenTimeouts().size() == 1,
                 "With --programs, --timeouts accepts only one value. Choose either default or fast.");
         MatrixCluster.requireNoneNamed(common, accessOptions.access());
@@ -279,18 +279,18 @@ public class FailoverMatrix implements Callable<Integer> {
     }
 
     private void requirePossible(KillNode.NodeRuntime found, Set<Fault> faults) throws Exception {
-        MatrixChoice.require(
+        Cli.require(
                 choice.elrs == null && !faults.contains(Fault.POWER_OFF_LAST) && !faults.contains(Fault.ISOLATE_LEADER),
                 "The --elr option and the faults power-off-last and isolate-leader need a cluster that failover-matrix"
                         + " starts itself. Stop the running cluster first.");
         if (faults.stream().anyMatch(Fault::isPowerCut)) {
-            MatrixChoice.require(
+            Cli.require(
                     found.kind() == KillNode.RuntimeKind.EMBEDDED,
                     "The power-off faults work only on a local cluster without Docker. Stop the running cluster, so"
                             + " that failover-matrix can start its own.");
             cluster.requireOwnTopics();
         }
-        MatrixChoice.require(
+        Cli.require(
                 timeouts == null,
                 "--timeouts applies only if failover-matrix starts the cluster, but a cluster is already running ("
                         + found.name() + "). Stop that cluster, or remove --timeouts.");

@@ -48,8 +48,10 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.Failures;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
@@ -348,9 +350,7 @@ public class Witness implements Callable<Integer> {
             }
         };
 
-        Thread thread = new Thread(copy, "witness-output");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("witness-output", copy);
     }
 
     private void awaitInterrupt(WitnessProxy proxy, String host) {
@@ -403,7 +403,7 @@ public class Witness implements Callable<Integer> {
             printVerdicts(verdicts);
             isLedgerDisposable = Verdict.worst(verdicts) == Verdict.Result.PASS;
         } finally {
-            String arguments = connectionArguments() + topics.toArguments() + shellQuote(ledgerFile);
+            String arguments = connectionArguments() + topics.toArguments() + Invocation.quote(ledgerFile.toString());
             if (!isLedgerDisposable) {
                 common.say("To repeat the check, run: ./jbang check-delivery %s", arguments);
             }
@@ -444,13 +444,8 @@ public class Witness implements Callable<Integer> {
             arguments += "-b " + common.options.bootstrapServer + " ";
         }
         if (common.options.commandConfig != null) {
-            arguments += "--command-config " + shellQuote(common.options.commandConfig) + " ";
+            arguments += "--command-config " + Invocation.quote(common.options.commandConfig.toString()) + " ";
         }
         return arguments;
-    }
-
-    private static String shellQuote(Path file) {
-        String name = file.toString();
-        return name.matches("[\\w./:@%+=-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -33,6 +34,11 @@ public final class Html {
     /** Concatenates the markup of several elements. */
     public static String join(List<Html> elements) {
         return elements.stream().map(Html::toString).collect(Collectors.joining());
+    }
+
+    /** Formats a ratio as a CSS number, which is 0 if the total is 0. */
+    public static String ratio(double part, double total) {
+        return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
     }
 
     /** Sets an attribute. */

@@ -1,7 +1,6 @@
 package scripts.lib.analysis.report;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Gap;
@@ -63,7 +62,7 @@ final class IncidentBars {
 
         Html bar = Html.of("ul")
                 .with("class", "bar")
-                .with("style", "--length: " + formatRatio(incident.seconds(), fullWidthSeconds));
+                .with("style", "--length: " + Html.ratio(incident.seconds(), fullWidthSeconds));
         for (Incident.Phase phase : incident.phases()) {
             bar.add(renderPhase(phase, incident.seconds()));
         }
@@ -82,7 +81,7 @@ final class IncidentBars {
         String duration = translator.duration(phase.seconds());
         return Html.of("li")
                 .with("class", phase.kind().toString())
-                .with("style", "--share: " + formatRatio(phase.seconds(), totalSeconds))
+                .with("style", "--share: " + Html.ratio(phase.seconds(), totalSeconds))
                 .with("title", duration + " " + phase.description())
                 .add(Html.of("b", duration))
                 .text(" ")
@@ -128,9 +127,5 @@ final class IncidentBars {
                 ? translator.translate("bars.others-no-stalls")
                 : translator.translate("bars.others-shorter", translator.duration(longestOmittedSeconds));
         return selection + " " + omitted;
-    }
-
-    private static String formatRatio(double part, double total) {
-        return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.os.OwnFiles;
 
 /**
@@ -60,10 +61,10 @@ public final class LivePage implements Closeable {
         this.runs = runs;
         server = bind(port, option);
         server.createContext("/", this::answer);
-        server.setExecutor(Executors.newCachedThreadPool(task -> daemon("page", task)));
+        server.setExecutor(Executors.newCachedThreadPool(Daemons.named("page")));
         update();
         server.start();
-        poll = daemon("poll", this::poll);
+        poll = Daemons.named("poll").newThread(this::poll);
         poll.start();
     }
 
@@ -78,13 +79,6 @@ public final class LivePage implements Closeable {
         } catch (IllegalArgumentException e) {
             throw new Cli.Exit(2, "Port " + port + " isn't valid. Choose a port from 0 to 65535.");
         }
-    }
-
-    /** Returns a thread that does not keep the JVM alive, not started yet. */
-    public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     public String address() {

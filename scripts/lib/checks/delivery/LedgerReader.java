@@ -14,6 +14,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TextFile;
 
@@ -323,9 +324,7 @@ public final class LedgerReader {
         Loader(List<File> files) {
             this.files = files;
             size = files.stream().mapToLong(File::length).sum();
-            Thread thread = new Thread(loading, "ledger");
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("ledger", loading);
         }
 
         private List<ProducerLedger> load() throws Exception {

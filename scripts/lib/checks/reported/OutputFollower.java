@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.CommittedOffsets;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.Platform;
 
@@ -100,9 +101,8 @@ public final class OutputFollower {
         };
 
         // A regular expression can overflow the stack on a long line.
-        Thread thread = new Thread(readToEnd, "program-output");
+        Thread thread = Daemons.named("program-output").newThread(readToEnd);
         thread.setUncaughtExceptionHandler((ignored, error) -> output.markStopped(error.toString()));
-        thread.setDaemon(true);
         thread.start();
         readers.add(new Reader(output, thread));
     }

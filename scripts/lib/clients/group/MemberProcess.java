@@ -10,6 +10,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.events.MemberEvent;
@@ -58,10 +59,7 @@ public final class MemberProcess implements RunningMember {
     }
 
     private Thread start(Runnable reading) {
-        Thread thread = new Thread(reading, "member-" + id);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Daemons.start("member-" + id, reading);
     }
 
     // ---- In the member's JVM ----
@@ -72,7 +70,7 @@ public final class MemberProcess implements RunningMember {
      */
     static void obeyParent(GroupMember member) {
         ignoreInterrupts();
-        Thread watch = new Thread(() -> {
+        Daemons.start("parent-watch", () -> {
             try {
                 while (System.in.read() >= 0) {
                     member.rejoinAfterFirstAssignment();
@@ -82,8 +80,6 @@ public final class MemberProcess implements RunningMember {
             }
             member.leave();
         });
-        watch.setDaemon(true);
-        watch.start();
     }
 
     /** Ignores SIGINT. By reflection, since the compiler warns of sun.misc.Signal by name. */

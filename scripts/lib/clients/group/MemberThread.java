@@ -1,5 +1,7 @@
 package scripts.lib.clients.group;
 
+import scripts.lib.core.cli.Daemons;
+
 /** A member in a thread of this JVM. */
 final class MemberThread implements RunningMember {
     private final GroupMember member;
@@ -8,8 +10,7 @@ final class MemberThread implements RunningMember {
     /** @param failed gets what ended it, if it did not leave */
     MemberThread(GroupMember member, Thread.UncaughtExceptionHandler failed) {
         this.member = member;
-        thread = new Thread(member, member.id);
-        thread.setDaemon(true);
+        thread = Daemons.named(member.id).newThread(member);
         thread.setUncaughtExceptionHandler(failed);
         thread.start();
     }

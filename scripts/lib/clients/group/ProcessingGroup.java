@@ -143,18 +143,14 @@ public final class ProcessingGroup {
     // ---- Before the first record ----
 
     private void requireValidOptions() {
-        require(options.members >= 1 && options.members <= 100, "--members must be a number from 1 to 100.");
-        require(
+        Cli.require(options.members >= 1 && options.members <= 100, "--members must be a number from 1 to 100.");
+        Cli.require(
                 options.mode.hasOutput() == (options.outputTopic != null),
                 "The exactly-once and copy modes require --output-topic, and the other modes don't"
                         + " accept it. Add or remove the option to match --mode.");
-        require(
+        Cli.require(
                 options.protocol != GroupProtocol.SHARE || options.mode == ProcessingMode.AT_LEAST_ONCE,
                 "A share group supports only at-least-once processing. Remove --mode.");
-    }
-
-    private static void require(boolean holds, String sentence) {
-        if (!holds) throw new Cli.Exit(2, sentence);
     }
 
     private void begin(Admin admin) throws Exception {

@@ -9,6 +9,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
+import scripts.lib.core.cli.Cli;
 
 /** Reads what a group assigns to a consumer, until it has read enough, nothing more comes, or it is interrupted. */
 public final class TopicRun implements ConsumerRebalanceListener {
@@ -59,14 +60,10 @@ public final class TopicRun implements ConsumerRebalanceListener {
             Thread.interrupted(); // it is handled, and the consumer has yet to be closed
             return End.INTERRUPTED;
         } catch (KafkaException e) {
-            corruption = deepest(e).getMessage();
+            corruption = Cli.rootCause(e).getMessage();
             if (!CORRUPT.matcher(String.valueOf(corruption)).find()) throw e;
             return End.CORRUPT;
         }
-    }
-
-    private static Throwable deepest(Throwable e) {
-        return e.getCause() == null ? e : deepest(e.getCause());
     }
 
     /** Returns what the client says about the record that it refused. */

@@ -30,6 +30,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestHeader;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.faults.wire.ErrorResponses;
 import scripts.lib.faults.wire.InjectedError;
 import scripts.lib.faults.wire.RequestAction;
@@ -117,9 +118,7 @@ final class ProxyConnection {
     /** Forwards traffic until both directions have finished. */
     void run() throws InterruptedException {
         Thread responseThread =
-                new Thread(() -> forward(brokerSocket, this::onResponse, this::onBrokerClosed), "witness-answers");
-        responseThread.setDaemon(true);
-        responseThread.start();
+                Daemons.start("witness-answers", () -> forward(brokerSocket, this::onResponse, this::onBrokerClosed));
 
         // When the client closes, the broker connection is only half-closed. An acks=0 producer disconnects right
         // after its last request, and the broker must still be able to read that request.

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.os.LocalPorts;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
@@ -145,9 +146,7 @@ public final class WitnessProxy implements AutoCloseable {
             }
         };
 
-        Thread thread = new Thread(runUntilClosed, name);
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start(name, runUntilClosed);
     }
 
     private void serve(Socket client, BrokerConnector connector) throws IOException, InterruptedException {

@@ -79,9 +79,7 @@ public final class BrokerJars {
 
     /** Validates the value of --kafka, and completes a version such as 3.9. */
     public static String fullVersion(String typed) {
-        if (!typed.matches("\\d+\\.\\d+(\\.[\\w.-]+)?")) {
-            throw new Cli.Exit(Cli.USAGE, "--kafka needs a version such as 3.9.1.");
-        }
+        Cli.require(typed.matches("\\d+\\.\\d+(\\.[\\w.-]+)?"), "--kafka needs a version such as 3.9.1.");
         return typed.matches("\\d+\\.\\d+") ? typed + ".0" : typed;
     }
 }

@@ -152,9 +152,7 @@ public final class ClusterOptions {
         if (portBase != null && (portBase < LOWEST_PORT || portBase > HIGHEST_PORT)) {
             throw new Cli.Exit(2, "--port-base must be between " + LOWEST_PORT + " and " + HIGHEST_PORT + ".");
         }
-        if (racks.contains("")) {
-            throw new Cli.Exit(2, "--racks contains an empty rack name. Use a list such as a,b,c.");
-        }
+        Cli.require(!racks.contains(""), "--racks contains an empty rack name. Use a list such as a,b,c.");
 
         if (BrokerJars.isBefore(kafka, 3, 3)) { // its brokers do not describe the quorum
             throw new Cli.Exit(2, "Kafka " + kafka + " is too old. Choose version 3.3 or later with --kafka.");

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
@@ -33,9 +34,7 @@ final class StartProgress implements AutoCloseable {
 
         if (area.isOn()) {
             common.err = area.writerAbove(StatusArea.ERR, line -> TerminalWidth.wrap(line, area.width()));
-            Thread thread = new Thread(progress::drawUntilClosed, "start-progress");
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("start-progress", progress::drawUntilClosed);
         }
         return progress;
     }

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 
 /** Asks questions in parallel, each with a timeout, through clients that do not retry beyond it. */
 final class ProbeClients {
@@ -23,7 +24,7 @@ final class ProbeClients {
     private final Cli.Common common;
     private final String bootstrap;
     private final Function<Properties, Admin> admins;
-    private final ExecutorService pool = Executors.newCachedThreadPool(ProbeClients::daemon);
+    private final ExecutorService pool = Executors.newCachedThreadPool(Daemons.named("probe"));
 
     /** @param admins makes the client for a question */
     ProbeClients(Cli.Common common, String bootstrap, Duration timeout, Function<Properties, Admin> admins) {
@@ -31,12 +32,6 @@ final class ProbeClients {
         this.bootstrap = bootstrap;
         this.timeout = timeout;
         this.admins = admins;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "probe");
-        thread.setDaemon(true);
-        return thread;
     }
 
     Future<List<ProbeAnswer>> ask(String question, Question body) {
@@ -82,12 +77,8 @@ final class ProbeClients {
             return new ProbeAnswer.Result(ProbeAnswer.Outcome.HANGS, error, ProbeDetail.Simple.NO_RESPONSE);
         }
 
-        String detail = ("" + deepest(cause).getMessage()).lines().findFirst().orElse("");
+        String detail = ("" + Cli.rootCause(cause).getMessage()).lines().findFirst().orElse("");
         return new ProbeAnswer.Result(ProbeAnswer.Outcome.FAILS, error, detail);
-    }
-
-    private static Throwable deepest(Throwable e) {
-        return e.getCause() == null ? e : deepest(e.getCause());
     }
 
     private static Throwable cause(Throwable e) {

@@ -204,9 +204,7 @@ public class ContainerCluster extends ExperimentCluster {
 
     private void unpack() throws IOException {
         String home = System.getenv("KRAFT_LAB_HOME");
-        if ("".equals(home)) {
-            throw new Cli.Exit(2, "KRAFT_LAB_HOME is empty. Unset it, or set it to a directory.");
-        }
+        Cli.require(!"".equals(home), "KRAFT_LAB_HOME is empty. Unset it, or set it to a directory.");
 
         Path lab = home == null ? Path.of(System.getProperty("user.home"), ".kraft-lab") : Path.of(home);
         Path folder = lab.resolve("compose");

@@ -234,6 +234,17 @@ public class Cli extends ExitCodes {
         }
     }
 
+    /** Ends the command with a usage error unless the condition holds. */
+    public static void require(boolean condition, String usageError) {
+        if (!condition) {
+            throw new Exit(USAGE, usageError);
+        }
+    }
+
+    public static Throwable rootCause(Throwable e) {
+        return Failures.rootCause(e);
+    }
+
     public static String reason(Throwable e) {
         return Failures.reason(e);
     }

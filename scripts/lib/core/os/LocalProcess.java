@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.OperatingSystem;
 
 /** Processes of this machine: which of them is a given one, which has a word on its command line, and their end. */
@@ -249,9 +250,7 @@ public final class LocalProcess {
             try {
                 // Read while it runs: a command blocks once its pipe is full.
                 FutureTask<byte[]> printed = new FutureTask<>(process.getInputStream()::readAllBytes);
-                Thread reader = new Thread(printed, "output");
-                reader.setDaemon(true);
-                reader.start();
+                Daemons.start("output", printed);
                 return new String(printed.get(2, TimeUnit.SECONDS), UTF_8);
             } finally {
                 process.destroyForcibly();

@@ -16,6 +16,7 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.LivePrograms;
@@ -36,11 +37,7 @@ public abstract class RecordedRun implements Experiment {
     public record Options(Cli.Common common, JUnitReport junit, boolean keepsCluster, boolean handlesCtrlC) {}
 
     protected final Cli.Common common;
-    protected final ExecutorService background = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "experiment");
-        thread.setDaemon(true);
-        return thread;
-    });
+    protected final ExecutorService background = Executors.newCachedThreadPool(Daemons.named("experiment"));
 
     // These fields are set by open().
     protected LabFolder folder;

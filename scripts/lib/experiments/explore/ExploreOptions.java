@@ -32,28 +32,22 @@ public final class ExploreOptions {
     public void validate(ParseResult commandLine, String ownOption) {
         if (!isRequested()) {
             for (String option : List.of("--schedules", ownOption)) {
-                require(
+                Cli.require(
                         !commandLine.hasMatchedOption(option),
                         option + " applies only to random schedules. Add --explore.");
             }
             return;
         }
 
-        require(
+        Cli.require(
                 !duration.isZero() && !duration.isNegative(),
                 "--explore needs a duration greater than 0, such as 10m.");
-        require(maxSchedules == null || maxSchedules > 0, "--schedules must be greater than 0.");
+        Cli.require(maxSchedules == null || maxSchedules > 0, "--schedules must be greater than 0.");
         for (String option : CONFLICTING_OPTIONS) {
-            require(
+            Cli.require(
                     !commandLine.hasMatchedOption(option),
                     "--explore generates its own faults and runs them on its own cluster. Remove either --explore or "
                             + option + ".");
-        }
-    }
-
-    private static void require(boolean condition, String errorMessage) {
-        if (!condition) {
-            throw new Cli.Exit(Cli.USAGE, errorMessage);
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 
 /**
  * Compares the replicas on another core while the lab's other checks run. Only a pass is kept. After any other result,
@@ -22,9 +23,7 @@ final class EarlyReplicaCheck implements AutoCloseable {
     void start() {
         isStarted = true;
 
-        Thread thread = new Thread(comparison, "check-replicas");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("check-replicas", comparison);
     }
 
     /** Waits for the comparison, and returns its verdict if all replicas matched. */

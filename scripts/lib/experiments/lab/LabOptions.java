@@ -166,7 +166,7 @@ public final class LabOptions {
     /** Rejects conflicting options and invalid values. For a mystery, it also adjusts the default record count. */
     public void validate(ParseResult commandLine) {
         validateClusterOptions(commandLine);
-        require(
+        Cli.require(
                 producerCommand == null || !commandLine.hasMatchedOption("--rate"),
                 "--rate applies only to the built-in producer. Remove either --rate or --producer-command.");
 
@@ -175,7 +175,7 @@ public final class LabOptions {
         records = mystery.loadTestRecords(commandLine, records);
 
         validateReportedRecordOptions();
-        require(records >= 1 && rate > 0, "--records and --rate must be greater than 0.");
+        Cli.require(records >= 1 && rate > 0, "--records and --rate must be greater than 0.");
     }
 
     /** Takes the settings that a scenario declares, unless the command line specifies them. */
@@ -203,31 +203,31 @@ public final class LabOptions {
                 : " applies only to an external cluster. Remove this option, or add --runtime external.";
 
         for (String option : inapplicable) {
-            require(!commandLine.hasMatchedOption(option), option + explanation);
+            Cli.require(!commandLine.hasMatchedOption(option), option + explanation);
         }
     }
 
     private void validateSettings() {
         if (settings.acks != null) {
-            require(settings.acks.matches("1|all"), "--acks must be 1 or all.");
-            require(
+            Cli.require(settings.acks.matches("1|all"), "--acks must be 1 or all.");
+            Cli.require(
                     producerCommand == null,
                     "--acks applies only to the built-in producer. Remove either --acks or --producer-command.");
-            require(!mystery.isEnabled, "--mystery chooses its own acks setting. Remove either --mystery or --acks.");
+            Cli.require(!mystery.isEnabled, "--mystery chooses its own acks setting. Remove either --mystery or --acks.");
         }
 
-        require(
+        Cli.require(
                 !settings.batchReplication || runtime == KillNode.RuntimeKind.EMBEDDED,
                 "--batch-replication works only with embedded nodes. Remove either --batch-replication or --runtime.");
         if (settings.kafka != null) {
-            require(
+            Cli.require(
                     runtime == KillNode.RuntimeKind.EMBEDDED,
                     "--kafka works only with embedded nodes. Remove either --kafka or --runtime.");
             settings.kafka = BrokerJars.fullVersion(settings.kafka);
         }
 
         settings.brokerProperties.validate();
-        require(
+        Cli.require(
                 settings.brokerProperties.values.isEmpty() || runtime == KillNode.RuntimeKind.EMBEDDED,
                 "--broker-property works only with embedded nodes. Remove either --broker-property or --runtime.");
     }
@@ -238,21 +238,15 @@ public final class LabOptions {
         // This call throws if the regular expression has no capturing group.
         processedOption.newCollector(guarantee.value);
 
-        require(
+        Cli.require(
                 !guarantee.value.forbidsDuplicates() || producerCommand != null || consumerCommand != null,
                 "--guarantee applies only to your own programs. Add --producer-command or --consumer-command.");
-        require(
+        Cli.require(
                 !processedOption.isGiven() || consumerCommand != null,
                 "--processed applies only to your own consumers. Add --consumer-command.");
-        require(
+        Cli.require(
                 storedOptions.stored == null || producerCommand != null,
                 "--stored applies only to your own producer. Add --producer-command.");
-    }
-
-    private static void require(boolean condition, String errorMessage) {
-        if (!condition) {
-            throw new Cli.Exit(Cli.USAGE, errorMessage);
-        }
     }
 
     /** Returns the options that every command that repeats a run needs, together with the given ones. */

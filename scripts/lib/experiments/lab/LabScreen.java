@@ -16,6 +16,7 @@ import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
@@ -157,9 +158,7 @@ public final class LabScreen {
             view.sharesTerminalWithErrors = StandardStream.isTerminal(common.err);
             common.out = screen.writerAbove(common.out, view::printed);
             common.err = screen.writerAbove(common.err, line -> fold(line, screen.width()));
-            Thread drawing = new Thread(view::draw, "screen");
-            drawing.setDaemon(true);
-            drawing.start();
+            Daemons.start("screen", view::draw);
         }
         return view;
     }

@@ -180,14 +180,9 @@ public final class MatrixChoice {
     }
 
     public MatrixKind kind() {
-        require(modes != null || protocols == null, "--protocol applies only to consumer groups. Add --consumers.");
+        Cli.require(modes != null || protocols == null, "--protocol applies only to consumer groups. Add --consumers.");
         own.validate(modes != null);
         return modes == null && own.consumerCommand == null ? MatrixKind.PRODUCERS : MatrixKind.CONSUMERS;
-    }
-
-    /** Refuses wrong usage. */
-    public static void require(boolean isPossible, String sentence) {
-        if (!isPossible) throw new Cli.Exit(Cli.USAGE, sentence);
     }
 
     /** Returns the combinations that are possible; without options for them, the most instructive ones. */
@@ -206,7 +201,7 @@ public final class MatrixChoice {
         if (own.producerCommand != null) return ofOwnProducer();
         if (faults == null && !areSettingsChosen()) return PRODUCERS.stream();
         for (String chosen : Objects.requireNonNullElse(acks, List.<String>of())) {
-            require(List.of("0", "1", "all").contains(chosen), "--acks must be 0, 1 or all, not '" + chosen + "'.");
+            Cli.require(List.of("0", "1", "all").contains(chosen), "--acks must be 0, 1 or all, not '" + chosen + "'.");
         }
         return combine(PRODUCER.withEach(ACKS, acks), faults);
     }
@@ -223,7 +218,7 @@ public final class MatrixChoice {
 
     /** Returns what can be chosen beside the settings that the program has. Without a choice: four faults. */
     private Stream<MatrixCell> ofOwnProducer() {
-        require(
+        Cli.require(
                 acks == null && idempotence == null,
                 "--acks and --idempotence apply only to the built-in producer. Remove them, or remove"
                         + " --producer-command.");
@@ -237,14 +232,14 @@ public final class MatrixChoice {
 
     private static void requirePossible(MatrixCell cell) {
         Fault fault = cell.fault();
-        require(
+        Cli.require(
                 !OF_CONSUMERS.contains(fault) || fault == KILL_LEADER,
                 "--fault " + fault + " applies only to consumer groups. Add --consumers.");
-        require(fault != LOSE_ANSWERS, "--fault " + fault + " applies only to a list of programs. Add --programs.");
-        require(
+        Cli.require(fault != LOSE_ANSWERS, "--fault " + fault + " applies only to a list of programs. Add --programs.");
+        Cli.require(
                 cell.minIsr() >= 1 && cell.minIsr() <= 3,
                 "--min-isr must be 1, 2 or 3, because the topics have three replicas.");
-        require(
+        Cli.require(
                 !cell.acksAll() && !cell.isOfOwnProducer() || cell.minIsr() < 3 || WITHOUT_WRITES.contains(fault),
                 "The " + fault
                         + " test waits for writes to resume while a node is unavailable, but they can't resume with"
@@ -255,11 +250,11 @@ public final class MatrixChoice {
     /** Refuses what is up to the programs of a list, or would make their faults others. */
     void requirePossibleForPrograms() {
         own.validateForProgramList();
-        require(
+        Cli.require(
                 !areSettingsChosen() && modes == null && protocols == null,
                 "--programs can't be combined with producer, topic or consumer settings. Remove them, and use only"
                         + " --fault, --fault-duration and --repeat to choose the runs.");
-        require(
+        Cli.require(
                 OF_PROGRAMS.containsAll(faultsForPrograms()),
                 "With --programs, --fault must be one of "
                         + OF_PROGRAMS.stream().map(Fault::toString).collect(Collectors.joining(", ")) + ".");
@@ -270,7 +265,7 @@ public final class MatrixChoice {
     }
 
     private Stream<MatrixCell> ofConsumers() {
-        require(
+        Cli.require(
                 !areSettingsChosen(),
                 "--acks, --min-isr, --idempotence, --flush and --elr apply only to producers. Remove them, or remove "
                         + (own.consumerCommand == null ? "--consumers." : "--consumer-command."));
@@ -286,7 +281,7 @@ public final class MatrixChoice {
     private Stream<MatrixCell> ofOwnGroup() {
         List<Fault> possible = List.of(KILL_LEADER, KILL_COORDINATOR);
         List<Fault> chosen = Objects.requireNonNullElse(faults, possible);
-        require(
+        Cli.require(
                 possible.containsAll(chosen),
                 "With --consumer-command, --fault must be kill-leader or kill-coordinator.");
         return GROUP.with(PROTOCOL, MatrixCell.OWN).withEach(FAULT, chosen);
@@ -302,11 +297,11 @@ public final class MatrixChoice {
     }
 
     private static void requirePossibleForConsumers(MatrixCell cell) {
-        require(
+        Cli.require(
                 PROTOCOLS.contains(cell.protocol()),
                 "--protocol must be classic or consumer, not '" + cell.protocol() + "'.");
         String faults = OF_CONSUMERS.stream().map(Fault::toString).collect(Collectors.joining(", "));
-        require(
+        Cli.require(
                 OF_CONSUMERS.contains(cell.fault()),
                 "With --consumers, --fault must be one of " + faults + ", not " + cell.fault() + ".");
     }

@@ -119,14 +119,14 @@ public final class MatrixCluster {
     /** Refuses options that name a cluster: the programs of a list meet their faults on new ones. */
     public static void requireNoneNamed(Cli.Common common, KillNode.Access access) {
         boolean isNamed = common.spec.commandLine().getParseResult().hasMatchedOption("-b");
-        MatrixChoice.require(
+        Cli.require(
                 !isNamed && MAY_BE_STARTED.contains(access.kind()),
                 "--programs starts its own clusters. Remove the options that select an existing cluster, such as"
                         + " --bootstrap-server.");
     }
 
     private static void requireTopicDeletion() {
-        MatrixChoice.require(
+        Cli.require(
                 Platform.canDeleteTopics(),
                 "failover-matrix deletes a topic after each run, which Kafka can't do on Windows. Run the cluster in"
                         + " Docker, or run kraft-lab in WSL 2.");

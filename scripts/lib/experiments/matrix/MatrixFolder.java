@@ -35,7 +35,7 @@ public final class MatrixFolder extends MatrixResults<MatrixRun> {
     void requireComparable(MatrixRun run, MatrixChoice options) {
         MatrixRun.Plan plan = run.plan();
         String conditions = String.format(Locale.ROOT, "--rate %.0f --fault-duration %dms", plan.rate(), plan.holdMs());
-        MatrixChoice.require(
+        Cli.require(
                 plan.rate() == options.rateOfRuns() && plan.holdMs() == options.holdMs(),
                 "The runs in " + path + " used " + conditions
                         + ". Pass the same values, or choose another directory with --out.");
@@ -43,7 +43,7 @@ public final class MatrixFolder extends MatrixResults<MatrixRun> {
         Optional<String> before = Optional.ofNullable(run.program()).map(program -> Secrets.mask(program.command()));
         String clients = before.map(command -> "the command '" + Cli.printable(command) + "'")
                 .orElse("the built-in clients");
-        MatrixChoice.require(
+        Cli.require(
                 before.equals(options.program().map(ProgramCommand::shown)),
                 "The runs in " + path + " used " + clients
                         + ". Test the same clients, or choose another directory with --out.");

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Terminal;
 
 /** Does the runs of a matrix one after the other, with a progress bar, and keeps each in the folder. */
@@ -14,19 +15,13 @@ public final class MatrixRounds implements AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixFolder folder;
     private final Terminal screen;
-    private final ExecutorService background = Executors.newCachedThreadPool(MatrixRounds::daemon);
+    private final ExecutorService background = Executors.newCachedThreadPool(Daemons.named("matrix"));
     private int brokenOffInARow;
 
     public MatrixRounds(MatrixCluster cluster, MatrixFolder folder, Terminal screen) {
         this.cluster = cluster;
         this.folder = folder;
         this.screen = screen;
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "matrix");
-        thread.setDaemon(true);
-        return thread;
     }
 
     public void run(List<MatrixRun.Plan> plans, int repeat) throws Exception {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import scripts.lib.core.cli.Cli;
 
 /**
  * The output directory of {@code failover-matrix --programs}. It contains one line per run in {@code programs.jsonl},
@@ -36,7 +37,7 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
     @Override
     void requireComparable(ProgramResult run, MatrixChoice options) {
         ProgramResult.Plan plan = run.plan();
-        MatrixChoice.require(
+        Cli.require(
                 !options.faultsForPrograms().contains(plan.fault()) || plan.faultDurationMs() == options.holdMs(),
                 "The " + plan.fault() + " runs in " + path + " used --fault-duration " + plan.faultDurationMs()
                         + "ms. Pass the same duration, or choose another directory with --out.");

@@ -31,7 +31,7 @@ public final class ProgramMatrix {
         programs = ListedProgram.read(options.own.programListFile);
 
         for (String namePart : options.own.namesToRerun) {
-            MatrixChoice.require(
+            Cli.require(
                     programs.stream().anyMatch(program -> program.name().contains(namePart)),
                     "No program in the list has '" + namePart + "' in its name. Check the value of --again.");
         }

@@ -89,9 +89,7 @@ public final class ProgramOptions {
                     "The failover-matrix command tests one client at a time. Use either --producer-command or"
                             + " --consumer-command.");
         }
-        if (!namesToRerun.isEmpty()) {
-            throw new Cli.Exit(Cli.USAGE, "--again applies only to a list of programs. Add --programs.");
-        }
+        Cli.require(namesToRerun.isEmpty(), "--again applies only to a list of programs. Add --programs.");
 
         storedOptions.requireUsable(storedOptions.stored != null);
         if (storedOptions.stored != null && producerCommand == null) {

@@ -219,9 +219,7 @@ public final class PowerCut {
     /** Gives the disks back what was taken, if the nodes were not started since. */
     public void undo() throws Exception {
         open();
-        if (named().isEmpty()) {
-            throw new Cli.Exit(2, "With --undo, specify existing nodes by ID or name, or use 'all'.");
-        }
+        Cli.require(!named().isEmpty(), "With --undo, specify existing nodes by ID or name, or use 'all'.");
 
         try (DataLock held = new DataLock(cluster.dataDir, common)) {
             for (LocalNode node : named()) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import scripts.lib.core.cli.Daemons;
 
 /**
  * Sends one connection's requests to the broker in order, and holds back the requests that a fault delays. If too many
@@ -23,11 +24,8 @@ public final class WireQueue {
 
     private static final int MAX_HELD_BYTES = 16 << 20;
 
-    private static final Executor DELAYED_WRITERS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "witness-late-requests");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final Executor DELAYED_WRITERS =
+            Executors.newCachedThreadPool(Daemons.named("witness-late-requests"));
 
     private final Socket broker;
     private final Runnable onFailure;

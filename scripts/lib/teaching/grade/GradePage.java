@@ -165,24 +165,20 @@ public final class GradePage {
 
     /** Draws a stall as a bar with one segment per phase. The bar's length is relative to the longest stall. */
     private Html phaseBar(FaultCost fault, double longestSeconds) {
-        String length = formatRatio(fault.seconds(), longestSeconds);
+        String length = Html.ratio(fault.seconds(), longestSeconds);
         Html bar = Html.of("ul").with("class", "bar").with("style", "--length: " + length);
         for (Map.Entry<Gap.Phase, Double> phase : fault.secondsByPhase().entrySet()) {
             String duration = messages.text("outages.seconds", phase.getValue());
             String name = messages.text("phase." + phase.getKey());
             bar.add(Html.of("li")
                     .with("class", phase.getKey())
-                    .with("style", "--share: " + formatRatio(phase.getValue(), fault.seconds()))
+                    .with("style", "--share: " + Html.ratio(phase.getValue(), fault.seconds()))
                     .with("title", duration + " " + name)
                     .add(Html.of("b", duration))
                     .text(" ")
                     .add(Html.of("span", name)));
         }
         return bar;
-    }
-
-    private static String formatRatio(double part, double total) {
-        return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
     }
 
     /** Lists each question with the number of correct answers, followed by the wrong and the ungraded answers. */

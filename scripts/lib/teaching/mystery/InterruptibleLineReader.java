@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import scripts.lib.core.cli.Daemons;
 
 /** Reads lines on a background thread, so that Ctrl-C can interrupt a caller that is waiting for input. */
 final class InterruptibleLineReader {
@@ -17,9 +18,7 @@ final class InterruptibleLineReader {
     private boolean isAtEnd;
 
     InterruptibleLineReader(InputStream in) {
-        Thread reader = new Thread(() -> readAll(in), "typed-lines");
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("typed-lines", () -> readAll(in));
     }
 
     /** Waits for the next line, and returns empty at the end of the input. */

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import scripts.ResilientProducer.Backlog;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Messages;
 
 /**
@@ -40,11 +41,8 @@ public final class MysteryRates implements AutoCloseable {
     private final PrintWriter out;
     private final Messages messages;
     private final Supplier<Backlog> backlog;
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "mystery-rates");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService scheduler =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("mystery-rates"));
 
     /** Holds each partition's maximum latency for every second in the window, ending with the current second. */
     private final SortedMap<Integer, Deque<Long>> maxLatenciesMsByPartition = new TreeMap<>();

@@ -1,0 +1,22 @@
+package scripts.lib.core.cli;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Creates threads that don't keep the JVM alive. */
+public final class Daemons {
+    private Daemons() {}
+
+    public static Thread start(String name, Runnable task) {
+        Thread thread = named(name).newThread(task);
+        thread.start();
+        return thread;
+    }
+
+    public static ThreadFactory named(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+}

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
@@ -48,18 +47,8 @@ public final class AvroCodec implements SchemaCodec {
     }
 
     @Override
-    public List<Integer> findMessage(Optional<String> name) {
-        return List.of();
-    }
-
-    @Override
     public String identity() {
         return root.toString();
-    }
-
-    @Override
-    public String serialized() {
-        return identity();
     }
 
     @Override

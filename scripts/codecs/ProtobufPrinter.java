@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * Prints a message in Protobuf's standard JSON form, but without losing any of its content. The library's printer omits
  * unknown fields, so it is used only for well-known types, and only if its result can be parsed back.
  */
-final class ProtobufPrinter {
+record ProtobufPrinter(JsonFormat.TypeRegistry types) {
     private static final String UNKNOWN_FIELD = "@unknown";
 
     /** Marks a well-known type that is printed field by field, which could otherwise look like a Struct. */
@@ -35,12 +35,6 @@ final class ProtobufPrinter {
 
     /** The parser limits the depth, except across the payloads of Any. */
     private static final int MAX_DEPTH = 200;
-
-    private final JsonFormat.TypeRegistry types;
-
-    ProtobufPrinter(JsonFormat.TypeRegistry types) {
-        this.types = types;
-    }
 
     /** The type is named, because one topic can have messages of several types. */
     String print(Message message) {

@@ -26,7 +26,6 @@ public final class AppTimeouts {
 
     private final RunPlan plan;
     private final Traffic traffic;
-    private final Duration userTimeout;
     private final Instances instances;
     private final List<Object> stalledConnections = new CopyOnWriteArrayList<>();
 
@@ -36,7 +35,6 @@ public final class AppTimeouts {
         this.plan = plan;
         this.traffic = traffic;
         this.instances = instances;
-        userTimeout = plan.limits().timeout();
     }
 
     /** Returns how long a record took to be committed or handled without a fault, once that has been measured. */
@@ -59,13 +57,13 @@ public final class AppTimeouts {
 
     /** Returns how long to wait for the request that a fault is aimed at. One measurement may miss a long interval. */
     public Duration triggerTimeout() {
-        return max(reactionTimeout(), userTimeout.multipliedBy(COMMIT_DELAYS_OF_PATIENCE));
+        return max(reactionTimeout(), plan.limits().timeout().multipliedBy(COMMIT_DELAYS_OF_PATIENCE));
     }
 
     /** Returns how long a healthy application may need to react to new input. */
     Duration reactionTimeout() {
         return max(
-                userTimeout,
+                plan.limits().timeout(),
                 usualDelay
                         .map(delay -> delay.multipliedBy(COMMIT_DELAYS_OF_PATIENCE))
                         .orElse(LONGEST_COMMIT_INTERVAL));

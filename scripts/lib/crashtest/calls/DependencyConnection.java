@@ -36,7 +36,7 @@ final class DependencyConnection implements Tap {
 
     @Override
     public Action onRequest(ByteBuffer buffer) {
-        String bytes = decode(buffer);
+        String bytes = ISO_8859_1.decode(buffer).toString();
         Action action = onRequest(bytes, calls.onRequest(bytes));
         calls.joinedLabels().forEach(label -> policy.onJoined(calls, label));
         return action;
@@ -81,13 +81,13 @@ final class DependencyConnection implements Tap {
     }
 
     private void release() {
-        wire.toServer(encode(held.orElseThrow().toString()));
+        wire.toServer(ISO_8859_1.encode(held.orElseThrow().toString()));
         held = Optional.empty();
     }
 
     @Override
     public Action onResponse(ByteBuffer buffer) {
-        String bytes = decode(buffer);
+        String bytes = ISO_8859_1.decode(buffer).toString();
         if (refusal.isPresent()) {
             return send(refusal.get().onResponse(bytes));
         }
@@ -96,15 +96,15 @@ final class DependencyConnection implements Tap {
 
     /** The reader of the calls sees what the client sees. */
     private Action send(Refusal.Output output) {
-        refusal = refusal.filter(active -> !active.isOver());
+        refusal = refusal.filter(active -> !active.isOver);
         if (!output.toServer().isEmpty()) {
-            wire.toServer(encode(output.toServer()));
+            wire.toServer(ISO_8859_1.encode(output.toServer()));
         }
         if (!output.toClient().isEmpty()) {
             if (!mayDeliver(output.toClient())) {
                 return Action.RESET;
             }
-            wire.toClient(encode(output.toClient()));
+            wire.toClient(ISO_8859_1.encode(output.toClient()));
         }
         return Action.WITHHOLD;
     }
@@ -121,15 +121,5 @@ final class DependencyConnection implements Tap {
 
     private boolean dropsResponse() {
         return calls.takeEndedCall().filter(policy::dropsResponse).isPresent();
-    }
-
-    private static String decode(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return new String(bytes, ISO_8859_1);
-    }
-
-    private static ByteBuffer encode(String bytes) {
-        return ByteBuffer.wrap(bytes.getBytes(ISO_8859_1));
     }
 }

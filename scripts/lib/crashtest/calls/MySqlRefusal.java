@@ -9,7 +9,7 @@ import java.util.function.Function;
  * raises the error itself in place of the statement. MariaDB does both in one statement, so earlier responses may still
  * be on their way. MySQL needs two statements, and the response to the first one is hidden.
  */
-final class MySqlRefusal implements Refusal {
+final class MySqlRefusal extends Refusal {
     private static final int HEADER_BYTES = 4;
 
     private static final String RAISE = "SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213,"
@@ -17,13 +17,11 @@ final class MySqlRefusal implements Refusal {
 
     private static final String ROLL_BACK_AND_RAISE = "BEGIN NOT ATOMIC ROLLBACK; " + RAISE + "; END";
 
-    private final String substitute;
     private final StreamBuffer responses = new StreamBuffer();
-    private boolean isOver;
 
     private MySqlRefusal(String substitute, boolean hidesResponse) {
+        super(substitute);
         isOver = !hidesResponse;
-        this.substitute = substitute;
     }
 
     /**
@@ -60,21 +58,11 @@ final class MySqlRefusal implements Refusal {
     }
 
     @Override
-    public Output start() {
-        return new Output(substitute, "");
-    }
-
-    @Override
-    public Output onResponse(String bytes) {
+    Output onResponse(String bytes) {
         responses.add(bytes);
         isOver = responses
                 .takeMessage(HEADER_BYTES, header -> StreamBuffer.littleEndian(header, 0, 3), Integer.MAX_VALUE)
                 .isPresent();
         return new Output("", isOver ? responses.takeAll() : "");
-    }
-
-    @Override
-    public boolean isOver() {
-        return isOver;
     }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * <p>In the extended protocol, the server skips everything from a failed Execute to the next Sync. A simple query
  * stands in for those messages. The Sync stays, because the Parse or the Bind may fail first.
  */
-final class PostgresRefusal implements Refusal {
+final class PostgresRefusal extends Refusal {
     private static final int HEADER_BYTES = 5;
 
     private static final String RAISE =
@@ -28,13 +28,12 @@ final class PostgresRefusal implements Refusal {
     private static final String ANY_ERROR = "\0VERROR\0";
     private static final String OWN_ERROR = "inline_code_block";
 
-    private final String substitute;
     private final boolean isExtended;
     private boolean hasFailed;
     private boolean hidesReady;
 
     private PostgresRefusal(String substitute, boolean isExtended) {
-        this.substitute = substitute;
+        super(substitute);
         this.isExtended = isExtended;
     }
 
@@ -82,12 +81,7 @@ final class PostgresRefusal implements Refusal {
     }
 
     @Override
-    public Output start() {
-        return new Output(substitute, "");
-    }
-
-    @Override
-    public Output onResponse(String bytes) {
+    Output onResponse(String bytes) {
         String visible = hasFailed ? bytes : bytes.replace(ROLLBACK_RESPONSE, "");
         int error = hasFailed ? 0 : visible.indexOf(ANY_ERROR);
         if (!hasFailed && error >= 0) {
@@ -100,11 +94,7 @@ final class PostgresRefusal implements Refusal {
             hidesReady = false;
             visible = visible.substring(0, ready.start()) + visible.substring(ready.end());
         }
+        isOver = hasFailed && !hidesReady;
         return new Output("", visible);
-    }
-
-    @Override
-    public boolean isOver() {
-        return hasFailed && !hidesReady;
     }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Answers one command as Redis does while it loads its data. The server gets an unknown command instead, and its error
  * is reworded. That keeps the order in a pipeline, and dooms an open MULTI as the real error does.
  */
-final class RedisRefusal implements Refusal {
+final class RedisRefusal extends Refusal {
     private static final String NAME = "crashtestrefusal";
     private static final String COMMAND = "*1\r\n$" + NAME.length() + "\r\n" + NAME + "\r\n";
     private static final String LOADING = "-LOADING Redis is loading the dataset in memory\r\n";
@@ -21,11 +21,8 @@ final class RedisRefusal implements Refusal {
     /** Redis accepts some of these while it loads, and the others fail only because of an earlier command. */
     private static final Pattern TRANSACTION = Pattern.compile("(?i)MULTI|EXEC|DISCARD|WATCH|UNWATCH");
 
-    private final String substitute;
-    private boolean isOver;
-
     private RedisRefusal(String substitute) {
-        this.substitute = substitute;
+        super(substitute);
     }
 
     /** Returns nothing unless the bytes contain a whole command that uses the data. */
@@ -58,19 +55,9 @@ final class RedisRefusal implements Refusal {
     }
 
     @Override
-    public Output start() {
-        return new Output(substitute, "");
-    }
-
-    @Override
-    public Output onResponse(String bytes) {
+    Output onResponse(String bytes) {
         Matcher error = UNKNOWN_COMMAND.matcher(bytes);
         isOver = error.find();
         return new Output("", isOver ? error.replaceFirst(LOADING) : bytes);
-    }
-
-    @Override
-    public boolean isOver() {
-        return isOver;
     }
 }

@@ -42,17 +42,24 @@ public record ServerAddress(String host, int port) {
         return new ServerAddress(address.getAddress().getHostAddress(), address.getPort());
     }
 
+    /** Returns nothing if the host is unknown. */
+    public List<InetSocketAddress> resolve() {
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(address -> new InetSocketAddress(address, port))
+                    .toList();
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
     /** Returns true if a connection to this address may have that destination. All loopback addresses count as one. */
     public boolean matches(InetSocketAddress destination) {
-        try {
-            return port == destination.getPort()
-                    && Stream.of(InetAddress.getAllByName(host))
-                            .anyMatch(address -> address.equals(destination.getAddress())
-                                    || (address.isLoopbackAddress()
-                                            && destination.getAddress().isLoopbackAddress()));
-        } catch (UnknownHostException e) {
-            return false;
-        }
+        InetAddress other = destination.getAddress();
+        return port == destination.getPort()
+                && resolve().stream()
+                        .map(InetSocketAddress::getAddress)
+                        .anyMatch(own -> own.equals(other) || (own.isLoopbackAddress() && other.isLoopbackAddress()));
     }
 
     @Override

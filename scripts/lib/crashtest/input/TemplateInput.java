@@ -18,7 +18,6 @@ public final class TemplateInput implements InputRecords {
     /** Every ID has ten digits, so that it can't be mistaken for another number, and fits into a 32-bit integer. */
     private static final int LOWEST_ID = 1_000_000_000;
 
-    private static final int ID_DIGITS = 10;
     private static final Pattern POSSIBLE_ID = Pattern.compile("(?<!\\d)[12]\\d{9}(?!\\d)");
 
     /** Even the longest run at the highest rate stays within 32 bits. */
@@ -109,7 +108,7 @@ public final class TemplateInput implements InputRecords {
     @Override
     public int indexOf(String text) {
         String id = Template.withoutUuid(text);
-        if (id.length() != ID_DIGITS || !id.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
+        if (!POSSIBLE_ID.matcher(id).matches()) {
             return NOT_FOUND;
         }
 

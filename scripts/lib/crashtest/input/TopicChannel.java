@@ -220,7 +220,12 @@ public final class TopicChannel implements InputChannel {
     }
 
     public List<TopicPartition> allPartitions() {
-        return plan.topicNames().stream()
+        return partitionsOf(plan.topicNames());
+    }
+
+    /** The topics must have as many partitions as the input. */
+    public List<TopicPartition> partitionsOf(List<String> topics) {
+        return topics.stream()
                 .flatMap(topic ->
                         IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
                 .toList();

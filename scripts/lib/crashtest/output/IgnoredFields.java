@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import scripts.lib.core.util.JsonText;
 
 /**
@@ -82,11 +81,15 @@ public record IgnoredFields(List<String> names) {
         out.copyCurrentEvent(in);
     }
 
-    private static Optional<Object> parse(String text) {
+    private static Map<String, String> fieldsOf(String text) {
         try {
-            return isObjectOrArray(text) ? Optional.of(EXACT_DECIMALS.anyFrom(text)) : Optional.empty();
+            Map<String, String> fields = new LinkedHashMap<>();
+            if (isObjectOrArray(text)) {
+                flatten(EXACT_DECIMALS.anyFrom(text), "", fields);
+            }
+            return fields;
         } catch (IOException | NumberFormatException unreadable) {
-            return Optional.empty();
+            return Map.of();
         }
     }
 
@@ -95,22 +98,17 @@ public record IgnoredFields(List<String> names) {
 
     /** Returns the fields in which two JSON objects differ, or nothing if they aren't JSON. */
     public static List<Difference> compare(String first, String second) {
-        Map<String, Object> firstFields = new LinkedHashMap<>();
-        Map<String, Object> secondFields = new LinkedHashMap<>();
-        parse(first).ifPresent(json -> flatten(json, "", firstFields));
-        parse(second).ifPresent(json -> flatten(json, "", secondFields));
+        Map<String, String> firstFields = fieldsOf(first);
+        Map<String, String> secondFields = fieldsOf(second);
         return firstFields.keySet().stream()
                 .filter(path ->
                         secondFields.containsKey(path) && !firstFields.get(path).equals(secondFields.get(path)))
-                .map(path -> new Difference(
-                        path,
-                        firstFields.get(path).toString(),
-                        secondFields.get(path).toString()))
+                .map(path -> new Difference(path, firstFields.get(path), secondFields.get(path)))
                 .toList();
     }
 
     /** The values of a field inside an array are joined. */
-    private static void flatten(Object json, String path, Map<String, Object> fields) {
+    private static void flatten(Object json, String path, Map<String, String> fields) {
         if (json instanceof Map<?, ?> object) {
             object.forEach(
                     (name, value) -> flatten(value, path.isEmpty() ? name.toString() : path + "." + name, fields));

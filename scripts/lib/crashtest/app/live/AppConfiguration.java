@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,11 +39,12 @@ final class AppConfiguration {
     private static final Pattern NAMED_STREAM = Pattern.compile("kafka\\.streams\\.(?!default\\.)[^.]+\\.");
     private static final Pattern DEV_MODE = Pattern.compile("quarkus[: ]?(?i:dev)\\b");
 
+    /** Has a sentence for each file whose settings couldn't be overridden. */
     final List<String> warnings = new ArrayList<>();
 
     private final Set<String> variables = new TreeSet<>();
     private final Set<String> baseSettings = new HashSet<>();
-    private final Set<String> profileStreamSettings = new HashSet<>();
+    private final Map<String, String> streamsByProfileSetting = new HashMap<>();
     private final Set<String> activeProfiles;
     private final Set<Path> visited = new HashSet<>();
     private boolean usesMicronaut;
@@ -63,17 +65,11 @@ final class AppConfiguration {
         }
 
         // Micronaut would create a stream that only an inactive environment declares, and fail on its empty topology.
-        for (String setting : profileStreamSettings) {
-            String stream = NAMED_STREAM
-                    .matcher(setting)
-                    .results()
-                    .findFirst()
-                    .orElseThrow()
-                    .group();
+        streamsByProfileSetting.forEach((setting, stream) -> {
             if (baseSettings.stream().anyMatch(base -> base.startsWith(stream))) {
                 variables.add(variableFor(setting));
             }
-        }
+        });
     }
 
     private static Set<String> findProfiles(String line, Map<String, String> environment) {
@@ -179,8 +175,9 @@ final class AppConfiguration {
      * it would invent a further channel, so the variable is limited to its profile.
      */
     private void add(String setting, String profile) {
-        if (NAMED_STREAM.matcher(setting).lookingAt()) {
-            profileStreamSettings.add(setting);
+        Matcher stream = NAMED_STREAM.matcher(setting);
+        if (stream.lookingAt()) {
+            streamsByProfileSetting.put(setting, stream.group());
             return;
         }
 

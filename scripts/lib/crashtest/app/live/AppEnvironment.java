@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The environment variables that point an application to the proxy, whatever its own configuration says. The fixed ones
  * work even if that configuration is out of sight, as in an image. The others override the settings that it declares.
  */
-final class AppEnvironment {
+record AppEnvironment(AppConfiguration configuration) {
     /** Frameworks prefer a specific setting to a general one, so every level must be overridden. */
     private static final List<String> BOOTSTRAP_VARIABLES = List.of(
             "KAFKA_BOOTSTRAP",
@@ -68,20 +68,9 @@ final class AppEnvironment {
     private static final Pattern REGISTRY_SETTING = Pattern.compile(".*schemaregistryurl");
     private static final Pattern STATE_SETTING = Pattern.compile(".*(kafka|stream).*statedir");
 
-    private final AppConfiguration configuration;
-
     /** @param command the application's command, whose files may contain its configuration */
     AppEnvironment(AppCommand command) {
         this(new AppConfiguration(Path.of(""), command.words(), System.getenv()));
-    }
-
-    AppEnvironment(AppConfiguration configuration) {
-        this.configuration = configuration;
-    }
-
-    /** Returns a sentence for each file whose settings couldn't be overridden. */
-    List<String> warnings() {
-        return configuration.warnings;
     }
 
     /** @param writesToSecondCluster true to leave the producers' own addresses alone */

@@ -9,7 +9,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
@@ -117,16 +116,12 @@ public final class AppSession {
                 new Calls(new WireFaults(connection)),
                 new RunState.InputSide(feeder, topics, progress));
 
-        List<TopicPartition> outputPartitions = setup.outputTopics().stream()
-                .flatMap(topic ->
-                        IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
-                .toList();
-        outputTopics = new OutputTopics(connection, outputPartitions, output, history);
+        outputTopics = new OutputTopics(connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand()
                 .map(command -> new SinkCommand(setup, connection, directories, services, guard, output));
         AppEnvironment environment = new AppEnvironment(setup.launcher().command);
-        environment.warnings().forEach(warning -> history.accept(new Entry.Note(warning)));
+        environment.configuration().warnings.forEach(warning -> history.accept(new Entry.Note(warning)));
         context = new AppInstance.Context(
                 setup,
                 directories,

@@ -38,7 +38,7 @@ final class AppTraffic implements Traffic {
     final Map<String, Set<TopicPartition>> partitionsByGroup = new ConcurrentSkipListMap<>();
 
     /** The groups that have tried to commit an offset of the first input topic. */
-    private final SortedSet<String> inputGroups = new ConcurrentSkipListSet<>();
+    final SortedSet<String> inputGroups = new ConcurrentSkipListSet<>();
 
     /** The same for each input topic. */
     final Map<String, Set<String>> groupsByInputTopic = new ConcurrentHashMap<>();
@@ -168,11 +168,6 @@ final class AppTraffic implements Traffic {
                 && !partitionsByGroup.isEmpty()
                 && !askedForLatest.isEmpty()
                 && askedForEarliest.isEmpty();
-    }
-
-    /** Returns the groups that commit offsets of the input. */
-    List<String> inputGroups() {
-        return List.copyOf(inputGroups);
     }
 
     List<String> fetchedTopics() {

@@ -1,10 +1,8 @@
 package scripts.lib.crashtest.app.live;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,8 +52,7 @@ public record DeclaredDependency(String name, ServerAddress address) {
     }
 
     boolean isServed() {
-        return resolve(address.host()).stream()
-                .anyMatch(host -> LocalPorts.isServed(new InetSocketAddress(host, address.port())));
+        return address.resolve().stream().anyMatch(LocalPorts::isServed);
     }
 
     /**
@@ -63,8 +60,7 @@ public record DeclaredDependency(String name, ServerAddress address) {
      */
     public InetSocketAddress reach(int exitCode) {
         String problem = "the host is unknown";
-        for (InetAddress host : resolve(address.host())) {
-            InetSocketAddress candidate = new InetSocketAddress(host, address.port());
+        for (InetSocketAddress candidate : address.resolve()) {
             try (Socket socket = new Socket()) {
                 socket.connect(candidate, CONNECT_TIMEOUT_MS);
                 return candidate;
@@ -76,13 +72,5 @@ public record DeclaredDependency(String name, ServerAddress address) {
                 exitCode,
                 "Cannot reach the dependency " + name + " at " + address + ": " + problem
                         + ". Start the server, or correct its address.");
-    }
-
-    private static List<InetAddress> resolve(String host) {
-        try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
-            return List.of();
-        }
     }
 }

@@ -92,7 +92,6 @@ final class InstanceTraffic implements TrafficObserver {
     private final List<String> inputTopics;
     private final AppTraffic app;
     private final WireFaults topics;
-    private final AppOffsets offsets;
     private final Deliveries deliveries;
     private final ClientActivity activity = new ClientActivity();
 
@@ -113,7 +112,6 @@ final class InstanceTraffic implements TrafficObserver {
         inputTopics = context.setup().plan().topicNames();
         app = context.traffic();
         topics = context.wireFaults();
-        offsets = context.offsets();
         deliveries = new Deliveries(instance, context);
         evictions = new EvictionDetector(System::nanoTime, intervalMs -> {
             app.evictions.incrementAndGet();
@@ -352,7 +350,7 @@ final class InstanceTraffic implements TrafficObserver {
 
         Map<String, Long> advanced = new TreeMap<>();
         committed.forEach((partition, offset) -> {
-            if (offset > offsets.get(group, partition)) {
+            if (offset > context.offsets().get(group, partition)) {
                 advanced.put(partition.toString(), offset);
             }
         });

@@ -34,7 +34,7 @@ record LiveTopics(Admin admin, List<String> names, TopicChannel channel, AppOffs
     @Override
     public boolean tryCommit(TopicPartition partition, long offset) throws InterruptedException {
         try {
-            for (String group : traffic.inputGroups()) {
+            for (String group : traffic.inputGroups) {
                 admin.alterConsumerGroupOffsets(group, Map.of(partition, new OffsetAndMetadata(offset)))
                         .all()
                         .get();

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -37,24 +36,22 @@ final class LogExcerpts {
     }
 
     Evidence.LogExcerpt quote(int input, String id) {
-        Optional<Map<LogFile, Long>> starts =
-                Optional.ofNullable(sizesByInput.floorEntry(input)).map(Map.Entry::getValue);
-        Map<LogFile, Long> ends = Optional.ofNullable(sizesByInput.higherEntry(input))
-                .map(Map.Entry::getValue)
-                .orElse(Map.of());
+        var before = sizesByInput.floorEntry(input);
+        var after = sizesByInput.higherEntry(input);
+        Map<LogFile, Long> ends = after == null ? Map.of() : after.getValue();
         Pattern wholeId = Pattern.compile("(?<!\\d)" + Pattern.quote(id) + "(?!\\d)");
 
         List<String> lines = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         for (LogFile log : logs.get()) {
-            long start = starts.map(sizes -> sizes.getOrDefault(log, 0L)).orElse(0L);
+            long start = before == null ? 0 : before.getValue().getOrDefault(log, 0L);
             log.lines(start, Long.MAX_VALUE)
                     .filter(wholeId.asPredicate().and(line -> !line.isBlank()))
                     .limit(MAX_LINES - lines.size())
                     .map(Colors::remove)
                     .map(log::toShown)
                     .forEach(lines::add);
-            if (starts.isPresent()) {
+            if (before != null) {
                 LogErrors.in(log.lines(start, ends.getOrDefault(log, Long.MAX_VALUE))).stream()
                         .filter(error -> !error.isWarning())
                         .limit(1)

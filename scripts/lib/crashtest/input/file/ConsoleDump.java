@@ -39,23 +39,20 @@ final class ConsoleDump {
     private ConsoleDump() {}
 
     /** In a KEY:VALUE line or in JSON, a tab may be part of the value, so one line must show that it isn't. */
-    static boolean isDump(RecordList records) {
-        try (InputLines lines = new InputLines(records)) {
-            List<String> sample = lines.sample().toList();
-            if (sample.isEmpty()) {
-                return false;
-            }
-
-            String first = sample.get(0);
-            if (endsKeyWithTab(first)) {
-                return true;
-            }
-
-            // A title or a warning above the records must cause an error, and not a different format.
-            long dumped = sample.stream().filter(ConsoleDump::endsKeyWithTab).count();
-            return (dumped > 0 && sample.stream().allMatch(line -> line.contains("\t")))
-                    || (2 * dumped >= sample.size() && !first.strip().matches("[{\\[].*"));
+    static boolean isDump(List<String> sample) {
+        if (sample.isEmpty()) {
+            return false;
         }
+
+        String first = sample.get(0);
+        if (endsKeyWithTab(first)) {
+            return true;
+        }
+
+        // A title or a warning above the records must cause an error, and not a different format.
+        long dumped = sample.stream().filter(ConsoleDump::endsKeyWithTab).count();
+        return (dumped > 0 && sample.stream().allMatch(line -> line.contains("\t")))
+                || (2 * dumped >= sample.size() && !first.strip().matches("[{\\[].*"));
     }
 
     private static boolean endsKeyWithTab(String line) {
@@ -91,20 +88,18 @@ final class ConsoleDump {
     /** Without print.key, the headers take the place of the key, and one header looks like the key "user:1". */
     private static Column findColumnBeforeValue(RecordList records) {
         Column found = Column.KEYS;
-        try (InputLines lines = new InputLines(records)) {
-            for (String line : lines.sample().toList()) {
-                List<String> columns = split(line);
-                String first = columns.get(0);
-                if (columns.size() != 2
-                        || !(first.equals(NO_HEADERS) || HEADER.matcher(first).lookingAt())) {
-                    return Column.KEYS;
-                }
+        for (String line : InputLines.sample(records)) {
+            List<String> columns = split(line);
+            String first = columns.get(0);
+            if (columns.size() != 2
+                    || !(first.equals(NO_HEADERS) || HEADER.matcher(first).lookingAt())) {
+                return Column.KEYS;
+            }
 
-                if (first.equals(NO_HEADERS) || found == Column.HEADERS) {
-                    found = Column.HEADERS;
-                } else if (METADATA.matcher(line).lookingAt() && found != Column.LIKELY_HEADERS) {
-                    found = NEXT_HEADER.matcher(first).find() ? Column.LIKELY_HEADERS : Column.LIKELY_KEYS;
-                }
+            if (first.equals(NO_HEADERS) || found == Column.HEADERS) {
+                found = Column.HEADERS;
+            } else if (METADATA.matcher(line).lookingAt() && found != Column.LIKELY_HEADERS) {
+                found = NEXT_HEADER.matcher(first).find() ? Column.LIKELY_HEADERS : Column.LIKELY_KEYS;
             }
         }
         return found;

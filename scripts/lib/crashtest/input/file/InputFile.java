@@ -55,33 +55,30 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
     }
 
     private static Format findFormat(RecordList records) {
-        if (ConsoleDump.isDump(records)) {
+        List<String> sample = InputLines.sample(records);
+        if (ConsoleDump.isDump(sample)) {
             return Format.CONSOLE_DUMP;
         }
 
         boolean hasJsonName = records.file.toString().matches("(?i).*\\.(json|jsonl|ndjson)(\\.gz)?");
-        return hasJsonName || startsLikeJson(records) || isMostlyJson(records) ? Format.JSON : Format.KEYS_AND_VALUES;
+        return hasJsonName || startsLikeJson(sample) || isMostlyJson(sample) ? Format.JSON : Format.KEYS_AND_VALUES;
     }
 
-    private static boolean startsLikeJson(RecordList records) {
-        try (InputLines lines = new InputLines(records)) {
-            String start = lines.sample()
-                    .limit(LINES_OF_JSON_START)
-                    .map(line -> line.substring(0, Math.min(line.length(), RecordList.MAX_RECORD_BYTES)))
-                    .collect(Collectors.joining("\n"));
-            return JSON_START.matcher(start.strip()).matches();
-        }
+    private static boolean startsLikeJson(List<String> sample) {
+        String start = sample.stream()
+                .limit(LINES_OF_JSON_START)
+                .map(line -> line.substring(0, Math.min(line.length(), RecordList.MAX_RECORD_BYTES)))
+                .collect(Collectors.joining("\n"));
+        return JSON_START.matcher(start.strip()).matches();
     }
 
     /** A comment above JSON events must cause an error, instead of a split at the first colon of each event. */
-    private static boolean isMostlyJson(RecordList records) {
-        try (InputLines lines = new InputLines(records)) {
-            List<Boolean> areObjects = lines.sample()
-                    .limit(SAMPLED_LINES)
-                    .map(line -> line.startsWith("{\"") && JsonValues.isJson(line))
-                    .toList();
-            return areObjects.contains(true) && 2 * Collections.frequency(areObjects, true) >= areObjects.size();
-        }
+    private static boolean isMostlyJson(List<String> sample) {
+        List<Boolean> areObjects = sample.stream()
+                .limit(SAMPLED_LINES)
+                .map(line -> line.startsWith("{\"") && JsonValues.isJson(line))
+                .toList();
+        return areObjects.contains(true) && 2 * Collections.frequency(areObjects, true) >= areObjects.size();
     }
 
     /** @param kept the list that receives the records, if there is one */

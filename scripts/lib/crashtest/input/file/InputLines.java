@@ -2,6 +2,7 @@ package scripts.lib.crashtest.input.file;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,12 +74,15 @@ final class InputLines implements AutoCloseable {
     }
 
     /** Returns the first lines that aren't empty. They are enough to recognize a format. */
-    Stream<String> sample() {
-        return Stream.iterate(
-                        nextFilled(),
-                        Objects::nonNull,
-                        previous -> characters < SAMPLED_CHARACTERS ? nextFilled() : null)
-                .limit(RecordList.MAX_RECORDS);
+    static List<String> sample(RecordList records) {
+        try (InputLines lines = new InputLines(records)) {
+            return Stream.iterate(
+                            lines.nextFilled(),
+                            Objects::nonNull,
+                            previous -> lines.characters < SAMPLED_CHARACTERS ? lines.nextFilled() : null)
+                    .limit(RecordList.MAX_RECORDS)
+                    .toList();
+        }
     }
 
     /** Returns the number of the line that was read last. */

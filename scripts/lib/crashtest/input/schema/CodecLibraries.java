@@ -9,11 +9,10 @@ import coursierapi.Dependency;
 import coursierapi.Fetch;
 import coursierapi.Publication;
 import coursierapi.error.CoursierError;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
-import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -26,8 +25,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Platform;
@@ -126,11 +123,6 @@ public final class CodecLibraries {
             throw new IOException("that needs a JDK, but this Java has no compiler");
         }
 
-        List<JavaFileObject> sources = new ArrayList<>();
-        for (String name : names) {
-            sources.add(readSource(name));
-        }
-
         File own = new File(SchemaCodec.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -139,23 +131,19 @@ public final class CodecLibraries {
         String classPath = Stream.concat(jars.stream(), Stream.of(own))
                 .map(File::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-        StringWriter errors = new StringWriter();
-        List<String> options = List.of("-proc:none", "-classpath", classPath, "-d", classes.toString());
-        if (!compiler.getTask(errors, null, null, options, null, sources).call()) {
-            throw new IOException(errors.toString());
-        }
-    }
-
-    private static JavaFileObject readSource(String name) throws IOException {
-        String code;
-        try (InputStream in = CodecLibraries.class.getResourceAsStream("/codecs/" + name + ".java")) {
-            code = new String(in.readAllBytes(), UTF_8);
-        }
-        return new SimpleJavaFileObject(URI.create(name + ".java"), JavaFileObject.Kind.SOURCE) {
-            @Override
-            public CharSequence getCharContent(boolean ignoresEncodingErrors) {
-                return code;
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-classpath", classPath, "-d", classes.toString()));
+        for (String name : names) {
+            Path source = classes.resolve(name + ".java");
+            try (InputStream in = CodecLibraries.class.getResourceAsStream("/codecs/" + name + ".java")) {
+                Files.copy(in, source);
             }
-        };
+            arguments.add(source.toString());
+        }
+
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        if (compiler.run(null, errors, errors, arguments.toArray(String[]::new)) != 0) {
+            throw new IOException(errors.toString(UTF_8));
+        }
     }
 }

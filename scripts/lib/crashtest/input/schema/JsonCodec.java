@@ -8,7 +8,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import scripts.lib.core.util.JsonText;
 
@@ -43,11 +42,6 @@ record JsonCodec(String text) implements SchemaCodec {
     }
 
     @Override
-    public List<Integer> findMessage(Optional<String> name) {
-        return List.of();
-    }
-
-    @Override
     public byte[] encode(String json, List<Integer> message) {
         return requireValid(json).getBytes(UTF_8);
     }
@@ -77,10 +71,5 @@ record JsonCodec(String text) implements SchemaCodec {
         } catch (IOException e) {
             return text;
         }
-    }
-
-    @Override
-    public String serialized() {
-        return text;
     }
 }

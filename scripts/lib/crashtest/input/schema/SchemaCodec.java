@@ -21,7 +21,9 @@ public interface SchemaCodec {
     }
 
     /** Returns the indexes of a message type, or of the first one. */
-    List<Integer> findMessage(Optional<String> name);
+    default List<Integer> findMessage(Optional<String> name) {
+        return List.of();
+    }
 
     byte[] encode(String json, List<Integer> message);
 
@@ -35,5 +37,7 @@ public interface SchemaCodec {
     String identity();
 
     /** Returns the form that a client gets if it asks the registry for "format=serialized". */
-    String serialized();
+    default String serialized() {
+        return identity();
+    }
 }

@@ -176,7 +176,7 @@ class CallReaderTest {
         Refusal refusal = reader.refuse(execution).orElseThrow();
 
         assertTrue(refusal.start().toServer().contains("ROLLBACK; SIGNAL"));
-        assertTrue(refusal.isOver(), "the response to the preparation must reach the client");
+        assertTrue(refusal.isOver, "the response to the preparation must reach the client");
     }
 
     @Test

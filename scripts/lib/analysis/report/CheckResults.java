@@ -59,7 +59,7 @@ final class CheckResults {
         return count(deliveryVerdicts, "lost");
     }
 
-    /** Load test records have no IDs, so a record also counts as lost if its offset now holds a different record. */
+    /** Load test records have no IDs, so a record also counts as lost if its offset was acknowledged again. */
     private long lostLoadRecords() {
         return count(loadVerdicts, "lost", "inconsistent");
     }

@@ -183,7 +183,6 @@ public final class LoadChecker extends LogCheck {
         passedInside(part, offset);
         if (offset < part.next || !part.ranges.contains(offset)) return;
         if (untilMs > 0 && created > untilMs) {
-            count(part, Anomaly.INCONSISTENT, new OffsetRanges.Range(offset, offset));
             passed(part, offset + 1, Anomaly.LOST);
             return;
         }

@@ -21,7 +21,7 @@ public record LoadVerdict(
      */
     public record Counts(long acknowledged, long found, long failed, long unresolved, long read, long gaps) {}
 
-    /** Returns how many acknowledged records are gone: also those whose offset has another record now. */
+    /** Returns how many acknowledged records are gone: also one for each offset that was acknowledged again. */
     public long lost() {
         return count(Anomaly.LOST) + count(Anomaly.INCONSISTENT);
     }

@@ -50,9 +50,9 @@ final class OutputLog extends LogCheck {
         record(header(record, "input"), header(record, "by"));
     }
 
-    private static String header(ConsumerRecord<byte[], Long> record, String name) {
+    static String header(ConsumerRecord<byte[], Long> record, String name) {
         Header header = record.headers().lastHeader(name);
-        return header == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
+        return header == null || header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
     }
 
     /** Takes an output; others' records are ignored. @param input partition:offset  @param by group/member:number */

@@ -46,7 +46,10 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
                 + (group == null ? "stored" : "processed") + ")";
         String topics = topic.isEmpty() ? "any topic" : topic;
         return switch (outcome.result()) {
-            case PASS -> "every record that the program reported is in " + topics + scope;
+            case PASS ->
+                group == null
+                        ? "every record that the program reported is in " + topics + scope
+                        : "the program reported every record that group " + group + " committed in " + topics + scope;
             case FAIL ->
                 (hasOnlyDuplicates() ? "the program repeated records of topic " : "the program's output doesn't match ")
                         + topics

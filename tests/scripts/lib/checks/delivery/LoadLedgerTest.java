@@ -235,7 +235,9 @@ class LoadLedgerTest {
         log(ranges, 2, 0, 1);
         ranges.record(0, 2, 1001);
         ranges.record(0, 3, 999);
-        expect(ranges, "fail", 4, 3, "LOST", 1, "INCONSISTENT", 1);
+        assertEquals(1, ranges.verdict().lost());
+        // The report adds these two counts, so a record must be in only one of them.
+        expect(ranges, "fail", 4, 3, "LOST", 1, "INCONSISTENT", 0);
     }
 
     @Test

@@ -128,4 +128,14 @@ class ReportedProcessedCheckTest {
         assertResult(
                 Result.INCOMPLETE, "a file is missing", check(BinaryTopic.withKeys("a", "b"), commits(0, 1), reported));
     }
+
+    @Test
+    void aPassClaimsOnlyThatTheCommittedRecordsWereReported() throws Exception {
+        ReportedVerdict verdict = check(BinaryTopic.withKeys("a"), commits(0, 0), "a", "not-in-the-topic");
+
+        assertEquals(
+                "the program reported every record that group billing committed in " + BinaryTopic.NAME
+                        + " (2 distinct IDs reported as processed)",
+                verdict.headline());
+    }
 }

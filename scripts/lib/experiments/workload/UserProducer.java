@@ -58,10 +58,14 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public void start(ExecutorService background) throws Exception {
+        startWithin(FIRST_WRITE_TIMEOUT);
+    }
+
+    void startWithin(Duration timeout) throws Exception {
         program.start(Map.of("topic", topic), this::onWitnessEvent, () -> {});
-        if (!program.awaitWhileRunning(FIRST_WRITE_TIMEOUT, () -> partitions() > 0)) {
+        if (!program.awaitWhileRunning(timeout, () -> partitions() > 0)) {
             String silent = cluster.words.text(
-                    "program.silent", program.command.shown(), topic, FIRST_WRITE_TIMEOUT.toSeconds(), program.output);
+                    "program.silent", program.command.shown(), topic, timeout.toSeconds(), program.output);
             throw new Cli.Exit(Cli.INCOMPLETE, program.describeEarlyExit().orElse(silent));
         }
 

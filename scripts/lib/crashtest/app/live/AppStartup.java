@@ -96,7 +96,7 @@ final class AppStartup {
                 + problem;
     }
 
-    private static String describeClosedPort(HttpInput http, AppInstance instance, Duration timeout) {
+    static String describeClosedPort(HttpInput http, AppInstance instance, Duration timeout) {
         List<String> open = instance.program().stream()
                 .flatMap(Destinations::listenersOf)
                 .map(address -> ServerAddress.of(address).toString())

@@ -27,7 +27,7 @@ final class AppSupervisor {
     private final RunningApp app;
     private final AppTimeouts timeouts;
     private final StallExcuses excuses;
-    private final IdleTimer withoutProgress = new IdleTimer(System::nanoTime);
+    private final IdleTimer withoutProgress;
     private boolean hasEverBeenReady;
     private long handledAtLastRestart;
     private int restartsWithoutProgress;
@@ -38,6 +38,7 @@ final class AppSupervisor {
         this.app = app;
         timeouts = app.state().timeouts;
         excuses = app.state().excuses;
+        withoutProgress = new IdleTimer(app::nanoTime);
     }
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if the instance fails to start or is in a crash loop. */

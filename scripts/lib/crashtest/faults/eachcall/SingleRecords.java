@@ -132,7 +132,7 @@ final class SingleRecords {
         stage.drain();
 
         // An application may skip a record or give up on a commit, and then commits only with a later record.
-        if (!awaitCommits() && !progress.hasRequests) {
+        if (!awaitCommits() && !progress.hasRequests && hasSpare(RECORDS_FOR_NUDGES)) {
             feedEveryPartition();
         }
         stage.waits.watchFor(QUIET_TIME);

@@ -75,6 +75,12 @@ final class Design {
     int instances = 1;
     boolean failsFast;
     boolean isFaultless;
+    boolean isCompareChosen;
+
+    /** The input counts as HTTP requests, which end with their commit. Only the alerts go to a topic. */
+    boolean hasRequests;
+
+    int outputsPerRecord = 1;
     Optional<Integer> keys = Optional.empty();
 
     boolean hasDatabase;
@@ -115,7 +121,7 @@ final class Design {
         }
         return switch (shape) {
             case PLAIN -> isSink ? List.of() : List.of("out", "in.DLT");
-            case ALERTS -> List.of("out", "alerts");
+            case ALERTS -> hasRequests ? List.of("alerts") : List.of("out", "alerts");
             case RETRIES -> List.of("out", "later");
         };
     }
@@ -127,7 +133,7 @@ final class Design {
                 new Entry.Header(
                         Entry.Header.FORMAT,
                         compare,
-                        false,
+                        isCompareChosen,
                         guarantee,
                         outputTopics(),
                         isSink,

@@ -40,7 +40,12 @@ final class SimulatedApp implements RunningApp {
         var input = new RunState.InputSide(
                 new InputFeeder(plan.records(), kafka.inputs, kafka, clock),
                 kafka,
-                InputProgress.ofTopics(kafka.inputs, kafka::committedOffset, output.recorder));
+                design.hasRequests
+                        ? InputProgress.ofRequests(
+                                kafka.inputs,
+                                index -> kafka.inputs.isCommitted(index, kafka::committedOffset),
+                                output.recorder)
+                        : InputProgress.ofTopics(kafka.inputs, kafka::committedOffset, output.recorder));
         Calls calls = new Calls(new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {})));
         state = new RunState(plan, clock, group, kafka, calls, input);
         kafka.hasGroup = design.storesInDatabase || design.instances > 1;

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunState;
+import support.Inputs;
 
 /** Covers runs that end early, applications that skip records at a restart, and faults with a count. */
 class SimulatedEndingsTest {
@@ -88,5 +91,46 @@ class SimulatedEndingsTest {
         Simulation.of(design, "refuse produce with INVALID_RECORD 8 times");
 
         assertTrue(Collections.frequency(excusedAtCalls, true) >= 7, excusedAtCalls.toString());
+    }
+
+    @Test
+    void aFilterIsAdvisedToCompareRecords() throws Exception {
+        design.input = Inputs.listed(
+                IntStream.range(0, 200)
+                        .mapToObj(index -> Inputs.record("order-" + index, index % 2 == 0 ? null : "new"))
+                        .toList(),
+                RecordId.KEY);
+
+        Event verdict = Simulation.of(design, "crash app").verdict();
+
+        assertEquals("incomplete", verdict.text("verdict"));
+        assertSays(verdict, "text", "If the application filters records, add --compare records.");
+    }
+
+    @Test
+    void aSplitterIsAdvisedToCompareRecords() throws Exception {
+        design.outputsPerRecord = 2;
+
+        Event verdict = Simulation.of(design, "crash app").verdict();
+
+        assertEquals("incomplete", verdict.text("verdict"));
+        assertSays(verdict, "text", "If that is intended, add --compare records.");
+    }
+
+    @Test
+    void aRequestMustReachTheSinkAndTheTopicOnlyWithCompareIds() throws Exception {
+        design.hasRequests = true;
+        design.isSink = true;
+        design.shape = Design.Shape.ALERTS;
+        assertSays(Simulation.of(design, "crash app").verdict(), "text", "--compare ids makes this a FAIL.");
+
+        design.isCompareChosen = true;
+        Simulation run = Simulation.of(design, "crash app");
+
+        int fed = run.app.feeder().count();
+        long withoutAlert =
+                IntStream.range(0, fed).filter(index -> index % 3 != 0).count();
+        assertEquals("fail", run.verdict().text("verdict"), run.verdict().toString());
+        assertEquals(withoutAlert, run.verdict().whole("lost"));
     }
 }

@@ -326,7 +326,9 @@ final class SimulatedService implements ServiceLogic {
             kafka.writtenTopics.add(topic);
         }
         recordWrite(topic, index, Entry.WriteState.ACKNOWLEDGED);
-        state.clock.schedule(Duration.ofMillis(design.outputDelayMs), () -> output.store(topic, index));
+        for (int copy = 0; copy < design.outputsPerRecord; copy++) {
+            state.clock.schedule(Duration.ofMillis(design.outputDelayMs), () -> output.store(topic, index));
+        }
     }
 
     private void recordWrite(String topic, int index, Entry.WriteState result) {

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -225,5 +226,38 @@ class SimulatedTableTest {
 
         assertEquals("pass", verdict.text("verdict"), verdict.toString());
         assertTrue(row(verdict, "INSERT").matches("(once ){6}.*"), verdict.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"32, true", "1000, false"})
+    void aNoteSaysIfTheFileIsTooSmallToCheckEveryPartition(int records, boolean hasNote) throws Exception {
+        design.input = orders(records);
+
+        String verdict =
+                Simulation.of(design, "inject rebalance at each call").verdict().toString();
+
+        assertEquals(hasNote, verdict.contains("every partition after a rebalance wasn't checked"), verdict);
+    }
+
+    /** A later crash would otherwise repeat the record, and be blamed for it. */
+    @Test
+    void furtherRecordsMakeUpForACommitThatTheApplicationGaveUpOn() throws Exception {
+        design.commitIntervalMs = 0;
+
+        Simulation run = Simulation.of(design, "inject error at each call");
+
+        assertEquals("once", row(run.verdict(), "commit"));
+        assertEquals(run.app.progress().fed(), run.app.progress().committedPrefix());
+    }
+
+    @Test
+    void aMissingCommitWithASmallFileLeavesNoNoteAboutARebalance() throws Exception {
+        design.commitIntervalMs = 0;
+        design.input = orders(32);
+
+        String verdict =
+                Simulation.of(design, "inject error at each call").verdict().toString();
+
+        assertFalse(verdict.contains("after a rebalance wasn't checked"), verdict);
     }
 }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.verdict.JUnitReport;
@@ -20,6 +22,16 @@ import scripts.lib.core.cli.Messages;
 import support.TestCluster;
 
 class ExploreReportTest {
+    private final StringWriter out = new StringWriter();
+
+    private ExploreReport newReport(String version) throws Exception {
+        Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
+        common.out = new PrintWriter(out, true);
+        var texts =
+                new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass", "explore.seed");
+        return new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
+    }
+
     @ParameterizedTest
     @CsvSource({
         ", topics, false, false",
@@ -29,13 +41,7 @@ class ExploreReportTest {
     })
     void namesKafkasOwnBugsIfTheyCouldExplainTheFailure(
             String version, String failedCheck, boolean namesVersion, boolean namesTransactions) throws Exception {
-        StringWriter out = new StringWriter();
-        Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
-        common.out = new PrintWriter(out, true);
-        var texts =
-                new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass", "explore.seed");
-        var report =
-                new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
+        ExploreReport report = newReport(version);
         var failure = new TrialResult(
                 "fail", Cli.ANOMALY, "FAIL: x", List.of(), 10, 1, Set.of(failedCheck), Set.of(), true, Duration.ZERO);
 
@@ -46,5 +52,24 @@ class ExploreReportTest {
         assertEquals(namesVersion, out.toString().contains("has known bugs"), out.toString());
         assertEquals(namesTransactions, out.toString().contains("KIP-890"), out.toString());
         assertTrue(out.toString().strip().endsWith("FAIL: x"), out.toString());
+    }
+
+    @Test
+    void theCoverageCountsEachInjectedFault() throws Exception {
+        var kill = new Schedule.Fault(FaultKind.KILL, "x", "y", 0, 3000);
+        var pause = new Schedule.Fault(FaultKind.PAUSE, "z", "x", 2000, 6000);
+        Schedule both = new Schedule(List.of(kill, pause));
+        List<Integer> skippedLines = IntStream.range(0, both.toScenario().size())
+                .filter(line -> both.toScenario().get(line).startsWith("pause"))
+                .boxed()
+                .toList();
+        var pass = new TrialResult("pass", Cli.OK, "", List.of(), 10, 0, Set.of(), Set.of(), true, Duration.ZERO);
+        ExploreReport report = newReport(null);
+
+        report.addSchedule(both, pass, Path.of("run"), Duration.ZERO);
+        report.addSchedule(both.withoutLines(skippedLines), pass, Path.of("run"), Duration.ZERO);
+        report.finish(Path.of("run"), false);
+
+        assertTrue(out.toString().contains("Faults covered: kill (2), pause (1)."), out.toString());
     }
 }

@@ -2,7 +2,9 @@ package scripts.lib.experiments.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,11 +45,33 @@ class WitnessedProgramTest {
         }
     }
 
-    private WitnessedProgram start(PlantedBrokers brokers) throws Exception {
+    @Test
+    void aProducerThatNeverWritesMakesTheRunIncomplete() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            var command = new ProgramCommand("--producer-command", "sleep 600");
+            var producer = new UserProducer(
+                    clusterOf(brokers), command, "orders", directory.resolve("ledger"), directory.resolve("log"));
+            try {
+                Cli.Exit exit = assertThrows(Cli.Exit.class, () -> producer.startWithin(Duration.ZERO));
+
+                assertEquals(Cli.INCOMPLETE, exit.code);
+                String expected = "'sleep 600' is running, but it made no acknowledged writes to orders";
+                assertTrue(exit.getMessage().contains(expected), exit.getMessage());
+            } finally {
+                producer.abort();
+            }
+        }
+    }
+
+    private FoundCluster clusterOf(PlantedBrokers brokers) throws Exception {
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
         var settings = new ExperimentCluster.Settings(
                 KillNode.RuntimeKind.EXTERNAL, Optional.empty(), directory, null, null, directory);
-        var cluster = new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
+        return new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
+    }
+
+    private WitnessedProgram start(PlantedBrokers brokers) throws Exception {
+        FoundCluster cluster = clusterOf(brokers);
 
         var command = new ProgramCommand("--producer-command", "sleep " + SLEEP_SECONDS);
         var program = new WitnessedProgram(cluster, command, directory.resolve("ledger"), directory.resolve("log"));

@@ -50,8 +50,12 @@ final class OfflineSession {
     }
 
     OfflineSession(Path directory, String... options) throws Exception {
+        this(directory, List.of("true"), options);
+    }
+
+    OfflineSession(Path directory, List<String> program, String... options) throws Exception {
         connection.options.bootstrapServer = "127.0.0.1:1"; // No test connects to this address.
-        setup = parse(options).toSetup(Timeouts.DEFAULT, false, connection);
+        setup = parse(program, options).toSetup(Timeouts.DEFAULT, false, connection);
         directories = new AppDirectories(directory, directory.resolve("cluster"));
         history = new HistoryFile(directory, Families.CODEC);
         services = new AppServices(setup, connection, directories);
@@ -71,10 +75,10 @@ final class OfflineSession {
         instance = new AppInstance(1, context, observer, proxy);
     }
 
-    private static CrashTestOptions parse(String... arguments) throws Exception {
+    private static CrashTestOptions parse(List<String> program, String... arguments) throws Exception {
         Command command = new Command();
-        new CommandLine(command)
-                .parseArgs(TestCluster.with(arguments, "--input", "in", "--output", "out", "--", "true"));
+        String[] options = TestCluster.with(arguments, "--input", "in", "--output", "out", "--");
+        new CommandLine(command).parseArgs(TestCluster.with(options, program.toArray(String[]::new)));
         command.options.validate();
         return command.options;
     }

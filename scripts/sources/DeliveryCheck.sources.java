@@ -55,6 +55,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java

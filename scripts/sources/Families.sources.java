@@ -11,6 +11,7 @@
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/os/LocalMachine.java

@@ -17,6 +17,7 @@
 //FILES report/top.css=../lib/analysis/report/web/top.css
 //SOURCES ../KillNode.java
 //SOURCES ../lib/analysis/report/Html.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/TextTable.java

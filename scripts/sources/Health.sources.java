@@ -34,6 +34,7 @@
 //SOURCES ../lib/cluster/health/RestartForecast.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/ImpactModel.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/MinIsrCap.java

@@ -8,6 +8,7 @@
 //SOURCES ../lib/cluster/network/LinkRouting.java
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java

@@ -10,6 +10,7 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/Voters.java

@@ -1,6 +1,5 @@
 package scripts;
 
-import support.PlantedBrokers;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
@@ -18,6 +17,7 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.os.OwnFiles;
+import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Runs find-controller, kill-node and start-node on real nodes, with real signals. */

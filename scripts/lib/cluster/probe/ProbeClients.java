@@ -77,7 +77,8 @@ final class ProbeClients {
             return new ProbeAnswer.Result(ProbeAnswer.Outcome.HANGS, error, ProbeDetail.Simple.NO_RESPONSE);
         }
 
-        String detail = ("" + Cli.rootCause(cause).getMessage()).lines().findFirst().orElse("");
+        String detail =
+                ("" + Cli.rootCause(cause).getMessage()).lines().findFirst().orElse("");
         return new ProbeAnswer.Result(ProbeAnswer.Outcome.FAILS, error, detail);
     }
 

@@ -1,12 +1,12 @@
 package scripts.lib.crashtest.history;
 
-import java.io.FileReader;
-import java.io.FileWriter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.Closeable;
+import java.io.FileReader;
+import java.io.FileWriter;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

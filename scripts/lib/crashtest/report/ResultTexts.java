@@ -44,8 +44,8 @@ public final class ResultTexts {
                 case DUPLICATED -> "First duplicated " + noun;
                 case WRONG -> compare == Compare.FINAL_VALUES ? "First wrong values" : "First unexpected records";
             };
-            boolean fails = kind != Kind.DUPLICATED
-                    || result.rules().guarantee().forbidsDuplicates();
+            boolean fails =
+                    kind != Kind.DUPLICATED || result.rules().guarantee().forbidsDuplicates();
             if (fails && !tally.examples().isEmpty()) {
                 examples.put(heading, tally.examples().stream().limit(limit).toList());
             }

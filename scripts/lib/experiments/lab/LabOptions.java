@@ -213,7 +213,8 @@ public final class LabOptions {
             Cli.require(
                     producerCommand == null,
                     "--acks applies only to the built-in producer. Remove either --acks or --producer-command.");
-            Cli.require(!mystery.isEnabled, "--mystery chooses its own acks setting. Remove either --mystery or --acks.");
+            Cli.require(
+                    !mystery.isEnabled, "--mystery chooses its own acks setting. Remove either --mystery or --acks.");
         }
 
         Cli.require(

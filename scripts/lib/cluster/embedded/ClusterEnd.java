@@ -54,9 +54,7 @@ public final class ClusterEnd {
 
     /** Ends all nodes at once, and deletes everything. Returns a sentence on it. */
     String delete() throws Exception {
-        for (LocalNode node : cluster.nodes()) {
-            FailedLogs.pathOf(node).toFile().delete();
-        }
+        FailedLogs.deleteAll(cluster.dataDir);
 
         if (!cluster.exists()) return "There is no cluster in " + cluster.dataDir + ".";
         String size = cluster.size();

@@ -1,5 +1,7 @@
 package scripts.lib.cluster.embedded;
 
+import java.util.List;
+import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -35,7 +37,15 @@ public final class FailedLogs {
         }
     }
 
-    static Path pathOf(LocalNode node) {
+    /** Finds the copies by name, because a failed first start leaves no record of the cluster's nodes. */
+    static void deleteAll(Path dataDir) {
+        File[] copies = dataDir.toFile().listFiles((parent, name) -> name.matches("failed-kafka\\d+\\.log"));
+        if (copies != null) {
+            List.of(copies).forEach(File::delete);
+        }
+    }
+
+    private static Path pathOf(LocalNode node) {
         return node.folder.resolveSibling("failed-" + node.name + ".log");
     }
 }

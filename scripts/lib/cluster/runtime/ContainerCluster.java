@@ -169,7 +169,7 @@ public class ContainerCluster extends ExperimentCluster {
     private String keepLog(String name) throws Exception {
         try {
             Path copy = settings.run().resolve("failed-" + name + ".log");
-            OwnFiles.replace(copy, outputOf(name));
+            OwnFiles.replaceSecret(copy, outputOf(name));
             return " " + words.text("node.log", name, copy);
         } catch (IOException | Cli.Exit unavailable) {
             return "";

@@ -33,6 +33,16 @@ class FailedLogsTest {
         assertFalse(Files.exists(named));
     }
 
+    @Test
+    void deletesTheCopiesOfNodesOutsideTheDefaultShape() throws Exception {
+        Path copy = Files.createFile(dataDir.resolve("failed-kafka05.log"));
+        Path foreign = Files.createFile(dataDir.resolve("failed-orders.log"));
+
+        new ClusterEnd(new LocalCluster(dataDir), new Cli.Common()).delete();
+
+        assertEquals(List.of(false, true), List.of(Files.exists(copy), Files.exists(foreign)));
+    }
+
     /** A process that only waits stands in for a node that never opens its port. */
     private Cli.Exit failToStart(LocalCluster cluster) throws Exception {
         try (Socket closedPort = new Socket()) {

@@ -1,5 +1,6 @@
 package scripts.lib.cluster.runtime;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import static org.junit.jupiter.api.Assertions.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -197,6 +198,7 @@ class ClusterLeftoversTest {
         Path log = home.resolve("failed-kafka03.log");
         assertTrue(why.endsWith(": its container's exit code was 1. The log of kafka03 is in " + log + "."), why);
         assertEquals("the reason", Files.readString(log));
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(log)));
     }
 
     /** A folder that is being deleted may be there for one call, and gone for the next. */

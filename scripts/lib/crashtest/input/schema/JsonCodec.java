@@ -72,4 +72,9 @@ record JsonCodec(String text) implements SchemaCodec {
             return text;
         }
     }
+
+    @Override
+    public String serialized() {
+        return text;
+    }
 }

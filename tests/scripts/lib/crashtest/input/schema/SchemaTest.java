@@ -71,6 +71,13 @@ class SchemaTest {
     }
 
     @Test
+    void serializesJsonSchemaAsItsOriginalText() {
+        String text = "{ \"type\": \"object\" }";
+
+        assertEquals(text, new JsonCodec(text).serialized());
+    }
+
+    @Test
     void encodesPlainJsonAsAvro() throws IOException {
         assertRoundTrip(
                 write("order.avsc", ORDER, ""),

@@ -8,6 +8,8 @@ import static scripts.lib.analysis.report.Verdicts.Check.WORD;
 import static scripts.lib.analysis.report.Verdicts.count;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,9 +75,14 @@ final class CheckResults {
     }
 
     String describeNoLoss() {
-        return run.unchecked.isEmpty()
-                ? translator.translate("check.no-loss", acknowledgedRecords())
-                : translator.translate("check.no-loss-unchecked");
+        if (!run.unchecked.isEmpty()) {
+            return translator.translate("check.no-loss-unchecked");
+        }
+
+        long deleted = count(deliveryVerdicts, "deleted");
+        return deleted > 0
+                ? translator.translate("check.no-loss-deleted", deleted, acknowledgedRecords())
+                : translator.translate("check.no-loss", acknowledgedRecords());
     }
 
     /** Returns a sentence for each failure, starting with the most serious one. */
@@ -114,7 +121,7 @@ final class CheckResults {
     private List<String> explainDeliveryFailures(Optional<VerdictFile> verdictFile) {
         String producerAcks = RunSetting.producerAcks(run, verdictFile);
         String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
-        Map<String, List<Diagnosis>> causesByPrefix = new TreeMap<>();
+        Map<String, List<Diagnosis>> causesByPrefix = new LinkedHashMap<>();
         addCauses(causesByPrefix, DELIVERY, producerAcks, "lost");
         addCauses(causesByPrefix, LOAD, loadAcks, "lost", "inconsistent");
 
@@ -122,7 +129,8 @@ final class CheckResults {
         RunAdvice advice = new RunAdvice(
                 causesByPrefix.values().stream().flatMap(List::stream).toList());
         List<String> sentences = new ArrayList<>();
-        causesByPrefix.entrySet().stream().limit(MAX_LISTED_TOPICS).forEach(causes -> {
+        var explained = causesByPrefix.entrySet().stream().filter(causes -> !causes.getValue().isEmpty());
+        explained.limit(MAX_LISTED_TOPICS).forEach(causes -> {
             for (Diagnosis cause : Diagnosis.sum(causes.getValue().stream())) {
                 boolean explainsAll = cause.explainsLoss() && cause.records() == lostRecords();
                 String text = explainsAll ? cause.describeWithoutCount(messages) : advice.describe(cause, messages);
@@ -136,14 +144,26 @@ final class CheckResults {
     private void addCauses(
             Map<String, List<Diagnosis>> causesByPrefix, Verdicts.Check check, String acks, String... lostFields) {
         boolean isDiagnosed = run.verdicts.of(check).stream().anyMatch(verdict -> verdict.has("reasons"));
-        for (Event verdict : run.verdicts.with("fail", check)) {
+        List<Event> worstFirst = run.verdicts.with("fail", check).stream()
+                .sorted(Comparator.comparingLong(verdict -> -count(List.of(verdict), lostFields)))
+                .toList();
+        for (Event verdict : worstFirst) {
             String prefix = deliveryVerdicts.size() > 1 && verdict.has("topic") ? verdict.text("topic") + ": " : "";
             List<Diagnosis> causes = causesByPrefix.computeIfAbsent(prefix, key -> new ArrayList<>());
-            verdict.objects("reasons").forEach(fields -> Diagnosis.parse(fields).ifPresent(causes::add));
+            verdict.objects("reasons").stream()
+                    .flatMap(fields -> Diagnosis.parse(fields).stream())
+                    .filter(cause -> cause.explainsLoss() || !permits(verdict, Anomaly.DUPLICATE))
+                    .forEach(causes::add);
             if (!isDiagnosed) {
                 causes.addAll(Diagnosis.diagnoseLoss(count(List.of(verdict), lostFields), acks, run.powerCuts.worst()));
             }
         }
+    }
+
+    /** A failed verdict from an earlier release doesn't list what it permits, so all of its anomalies count. */
+    private static boolean permits(Event verdict, Anomaly anomaly) {
+        return !verdict.text("verdict").equals("fail")
+                || verdict.list("permitted").contains(anomaly.field());
     }
 
     private List<String> deliveryFailures() {
@@ -151,6 +171,7 @@ final class CheckResults {
         List<String> failures = new ArrayList<>();
         for (Anomaly anomaly : Anomaly.values()) {
             long count = failedVerdicts.stream()
+                    .filter(verdict -> !permits(verdict, anomaly))
                     .mapToLong(verdict -> countUnlessCausedByLoss(verdict, anomaly))
                     .sum();
             if (count > 0) {
@@ -189,7 +210,7 @@ final class CheckResults {
     private String describeReportedRecordsFailure(Event verdict) {
         long unprocessed = verdict.whole("committedNotProcessed", 0);
         long repeated = verdict.whole("saidProcessedTwice", 0);
-        if (unprocessed > 0) {
+        if (unprocessed > 0 && !Boolean.TRUE.equals(verdict.value("onlyDuplicates"))) {
             String repeats =
                     provesEarlyCommit(verdict) ? "" : " " + translator.translate("check.processed-again", repeated);
             return translator.translate("check.reported-unprocessed", unprocessed) + repeats;
@@ -203,10 +224,12 @@ final class CheckResults {
         return translator.translate("check.reported-missing", verdict.whole("saidNotStored", 0));
     }
 
-    /** If a part of the program's output may be missing, the check can have failed only because of the repeats. */
+    /** A verdict from an earlier release doesn't say whether it failed only because of the repeats. */
     private static boolean provesEarlyCommit(Event failed) {
-        return failed.whole("committedNotProcessed", 0) > 0
-                && (failed.list("incomplete").isEmpty() || failed.whole("saidProcessedTwice", 0) == 0);
+        boolean mayBeOnlyRepeats = failed.value("onlyDuplicates") instanceof Boolean known
+                ? known
+                : !failed.list("incomplete").isEmpty() && failed.whole("saidProcessedTwice", 0) > 0;
+        return failed.whole("committedNotProcessed", 0) > 0 && !mayBeOnlyRepeats;
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
@@ -238,8 +261,10 @@ final class CheckResults {
         if (hasReplicaOutcome("incomplete")) {
             caveats.add(describeIncompleteReplicaCheck());
         }
-        caveats.addAll(Verdicts.caveat(
-                translator.translate("check.reported-incomplete"), run.verdicts.with("incomplete", WORD)));
+        List<Event> partlyCompared = run.verdicts.of(WORD).stream()
+                .filter(CheckResults::isInconclusive)
+                .toList();
+        caveats.addAll(Verdicts.caveat(translator.translate("check.reported-incomplete"), partlyCompared));
         return caveats;
     }
 
@@ -271,7 +296,7 @@ final class CheckResults {
         }
         return count(inconclusive, "acknowledged") > 0
                 ? Verdicts.caveat(translator.translate("check.unchecked"), inconclusive)
-                : List.of(translator.translate("check.clients-without-acks"));
+                : List.of(translator.translate("check.clients-without-acks", describeTopics(inconclusive)));
     }
 
     private static boolean isInconclusive(Event verdict) {
@@ -281,19 +306,16 @@ final class CheckResults {
     }
 
     private static long uncheckedRecords(List<Event> verdicts) {
-        return count(verdicts, "unseen", "expired", "aborted");
+        return count(verdicts, "unseen", "expired", "aborted", "gaps");
     }
 
     /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
     List<StatusLine> statusLines() {
         List<StatusLine> lines = new ArrayList<>(scenarioResults.statusLines());
         transactionResults.describePass().ifPresent(text -> lines.add(new StatusLine(Severity.PASS, text)));
-        if (!deliveryVerdicts.isEmpty()) {
-            lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));
-        }
-        if (!loadVerdicts.isEmpty()) {
-            lines.add(recordCountLine(translator.translate("web.load.title") + ": ", loadVerdicts, lostLoadRecords()));
-        }
+        lines.addAll(recordCountLines("", deliveryVerdicts, "lost"));
+        String loadPrefix = translator.translate("web.load.title") + ": ";
+        lines.addAll(recordCountLines(loadPrefix, loadVerdicts, "lost", "inconsistent"));
         for (String sentence : passedChecks()) {
             lines.add(new StatusLine(Severity.PASS, sentence));
         }
@@ -309,7 +331,20 @@ final class CheckResults {
         return lines;
     }
 
-    private StatusLine recordCountLine(String prefix, List<Event> verdicts, long lost) {
+    /** Returns one line for each severity, so that a line about a problem names only the affected topics. */
+    private List<StatusLine> recordCountLines(String prefix, List<Event> verdicts, String... lostFields) {
+        Map<Severity, List<Event>> bySeverity = new TreeMap<>();
+        for (Event verdict : verdicts) {
+            StatusLine own = recordCountLine(prefix, List.of(verdict), lostFields);
+            bySeverity.computeIfAbsent(own.severity(), key -> new ArrayList<>()).add(verdict);
+        }
+        return bySeverity.values().stream()
+                .map(alike -> recordCountLine(prefix, alike, lostFields))
+                .toList();
+    }
+
+    private StatusLine recordCountLine(String prefix, List<Event> verdicts, String... lostFields) {
+        long lost = count(verdicts, lostFields);
         long acknowledged = count(verdicts, "acknowledged");
         String topics = describeTopics(verdicts);
         if (lost > 0) {
@@ -319,15 +354,19 @@ final class CheckResults {
 
         long unchecked = uncheckedRecords(verdicts);
         Severity severity = unchecked > 0 || acknowledged == 0 ? Severity.INCOMPLETE : Severity.PASS;
-        String text = translator.translate("check.found-in", acknowledged - unchecked, acknowledged, topics);
-        return new StatusLine(severity, prefix + text);
+        long deleted = count(verdicts, "deleted");
+        String text = translator.translate("check.found-in", acknowledged - unchecked - deleted, acknowledged, topics);
+        String suffix = deleted > 0 ? " " + translator.translate("check.deleted", deleted) : "";
+        return new StatusLine(severity, prefix + text + suffix);
     }
 
     private List<String> passedChecks() {
         List<String> sentences = new ArrayList<>(consumerResults.passedChecks());
 
-        long permittedDuplicates = count(deliveryVerdicts, Anomaly.DUPLICATE.field())
-                - count(run.verdicts.with("fail", DELIVERY), Anomaly.DUPLICATE.field());
+        long permittedDuplicates = deliveryVerdicts.stream()
+                .filter(verdict -> permits(verdict, Anomaly.DUPLICATE))
+                .mapToLong(verdict -> count(List.of(verdict), Anomaly.DUPLICATE.field()))
+                .sum();
         if (permittedDuplicates > 0) {
             sentences.add(translator.translate("check.permitted-duplicates", permittedDuplicates));
         }

@@ -79,6 +79,10 @@ final class Verdicts {
         Map<String, Object> verdict = event.scalars();
         Stream<String> reasons = event.list("incomplete").stream().map(reason -> Event.shortened("" + reason));
         verdict.put("incomplete", reasons.limit(REASONS).toList());
+        if (event.has("permitted")) {
+            Stream<String> anomalies = event.list("permitted").stream().map(name -> Event.shortened("" + name));
+            verdict.put("permitted", anomalies.limit(REASONS).toList());
+        }
         Stream<Map<String, Object>> causes = event.objects("reasons").stream().map(Event::scalars);
         if (event.has("reasons")) verdict.put("reasons", causes.limit(REASONS).toList());
         return new Event(verdict);
@@ -111,11 +115,23 @@ final class Verdicts {
         }
 
         String reasons = inconclusive.stream()
-                .flatMap(verdict -> verdict.list("incomplete").stream())
-                .map(String::valueOf)
+                .filter(verdict -> !verdict.list("incomplete").isEmpty())
+                .map(Verdicts::describeReasons)
                 .distinct()
+                .limit(REASONS)
                 .collect(Collectors.joining("; "));
         return reasons.isEmpty() ? List.of(sentence) : List.of(sentence, ReportTranslator.capitalize(reasons) + ".");
+    }
+
+    /** The checks give their reasons only in English, so the group and the topic are named in English too. */
+    private static String describeReasons(Event verdict) {
+        String subject = Stream.of("group", "topic")
+                .filter(field -> !verdict.text(field, "").isEmpty())
+                .map(field -> field + " " + verdict.text(field))
+                .collect(Collectors.joining(", "));
+        return verdict.list("incomplete").stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining("; ", subject.isEmpty() ? "" : subject + ": ", ""));
     }
 
     /** Returns how much of something verdicts have counted. */

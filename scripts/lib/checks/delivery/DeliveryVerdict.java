@@ -1,5 +1,6 @@
 package scripts.lib.checks.delivery;
 
+import java.util.stream.Stream;
 import java.time.Instant;
 import java.util.*;
 import scripts.lib.checks.verdict.Findings;
@@ -72,6 +73,13 @@ public record DeliveryVerdict(
         if (lossTimesMs.getCount() > 0) {
             fields.with("lostFrom", Instant.ofEpochMilli(lossTimesMs.getMin()).toString());
             fields.with("lostTo", Instant.ofEpochMilli(lossTimesMs.getMax()).toString());
+        }
+        List<String> permitted = Stream.of(Anomaly.DUPLICATE, Anomaly.REORDERED, Anomaly.INCONSISTENT)
+                .filter(anomaly -> count(anomaly) > 0 && !outcome.failed().contains(anomaly))
+                .map(Anomaly::field)
+                .toList();
+        if (outcome.result() == Result.FAIL && !permitted.isEmpty()) {
+            fields.with("permitted", permitted);
         }
         boolean areKnown = !scope.clients.settings().isEmpty();
         if (areKnown) {

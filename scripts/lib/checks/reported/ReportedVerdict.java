@@ -22,6 +22,9 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         if (group != null) {
             fields.with("group", group);
         }
+        if (outcome.result() == Result.FAIL && !incomplete().isEmpty()) {
+            fields.with("onlyDuplicates", hasOnlyDuplicates());
+        }
         return fields.with("said", reportedCount)
                 .withCounts(outcome.findings().counts(), ReportedAnomaly::field)
                 .with("incomplete", incomplete())

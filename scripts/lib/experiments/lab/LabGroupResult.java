@@ -44,7 +44,10 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
 
     /** Appends the command that repeats the failed check, unless that check also needs the program's output. */
     String withAdvice(String failure, Messages messages, Path ledger, CheckAdvice advice) {
-        if (List.of(UNREPORTED_KEY, REPEATED_KEY).contains(explanationKey())) {
+        boolean needsOutput = verdicts.stream()
+                .filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL)
+                .allMatch(ReportedVerdict.class::isInstance);
+        if (needsOutput) {
             return failure;
         }
 

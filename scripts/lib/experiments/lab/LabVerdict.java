@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -126,10 +125,12 @@ public final class LabVerdict extends RunVerdict {
     /** Returns whether something is proved wrong, also where other questions have no answer. */
     @Override
     public boolean hasFailed() {
+        return hasFailedCheck() || firstUnmetExpectation().isPresent();
+    }
+
+    private boolean hasFailedCheck() {
         boolean areDifferent = replicas != null && replicas.exitCode() == Cli.ANOMALY;
-        return areDifferent
-                || firstUnmetExpectation().isPresent()
-                || verdicts().stream().anyMatch(verdict -> verdict.verdict().equals("fail"));
+        return areDifferent || Verdict.worst(verdicts()) == Verdict.Result.FAIL;
     }
 
     private Optional<ScenarioExpectations.Result> firstUnmetExpectation() {
@@ -204,24 +205,31 @@ public final class LabVerdict extends RunVerdict {
         return checks.headline(words.language);
     }
 
-    /** Appends the command that shows the details of a failure, or the explanation of an unmet expectation. */
+    /** Appends the explanation of an unmet expectation, and the command that shows the details of each failure. */
     private String withDetails(String failure, Messages words, LabFolder folder) {
-        if (isMostlyOfLoad() || (delivery != null && delivery.hasFailed())) {
-            Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
-            return checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger);
+        String text = failure;
+        if (firstUnmetExpectation().isPresent()) {
+            ScenarioExpectations.Result unmet = firstUnmetExpectation().get();
+            String opening = hasFailedCheck() ? words.text("verdict.also-unmet", unmet.condition()) + " " : "";
+            text += "\n" + opening + unmet.describe();
         }
-        if (readers != null && readers.hasFailed()) {
-            return readers.withAdvice(failure, words, folder.file("ledger.jsonl"), checkAdvice);
+
+        // One command checks both the records that the producer wrote and the groups in which it read.
+        if (delivery != null && delivery.hasFailed()) {
+            text = checkAdvice.appendTo(text, words, "verdict.see-offsets", folder.file("ledger.jsonl"));
+        } else if (readers != null && readers.hasFailed()) {
+            text = readers.withAdvice(text, words, folder.file("ledger.jsonl"), checkAdvice);
+        }
+        if (load != null && load.exitCode() == Cli.ANOMALY) {
+            text = checkAdvice.appendTo(text, words, "verdict.see-offsets", folder.file("load-ledger.jsonl"));
         }
         if (group != null && group.hasFailed()) {
-            return group.withAdvice(failure, words, folder.file("consumers.jsonl"), checkAdvice);
+            text = group.withAdvice(text, words, folder.file("consumers.jsonl"), checkAdvice);
         }
         if (replicas != null && replicas.exitCode() == Cli.ANOMALY) {
-            return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
+            text = checkAdvice.appendTo(text, words, "verdict.see-replicas");
         }
-        return firstUnmetExpectation()
-                .map(unmet -> failure + "\n" + unmet.describe())
-                .orElse(failure);
+        return text;
     }
 
     /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
@@ -234,16 +242,12 @@ public final class LabVerdict extends RunVerdict {
         return delivery == null ? new RunAdvice(List.of()) : delivery.advice();
     }
 
-    /** Returns whether the load lost more than the producer; what a program of the user's own lost comes first. */
-    private boolean isMostlyOfLoad() {
-        if (load == null) return false;
-        long lost = delivery == null ? 0 : delivery.count(Anomaly.LOST);
-        boolean isOfProgram = program.isPresent() && lost > 0;
-        return !isOfProgram && load.lost() > lost;
-    }
-
+    /** Includes the records that the user's consumers wrote, as the last line does. */
     long totalLost() {
-        return (delivery == null ? 0 : delivery.count(Anomaly.LOST)) + (load == null ? 0 : load.lost());
+        long lost = verdicts().stream()
+                .mapToLong(verdict -> verdict instanceof DeliveryVerdict written ? written.count(Anomaly.LOST) : 0)
+                .sum();
+        return lost + (load == null ? 0 : load.lost());
     }
 
     // ---- For a build server ----

@@ -36,6 +36,65 @@ class CheckResultsTest {
     }
 
     @Test
+    void doesNotCountDeletedRecordsAsFound() {
+        addDeliveryVerdict("pass", "a", 100, 0).with("deleted", 30);
+
+        assertHeadline(
+                Severity.PASS,
+                "Nothing was lost. A client deleted 30 of 100 acknowledged records.",
+                "70 of 100 records found in a (a client deleted 30)");
+    }
+
+    @Test
+    void doesNotCountCompactedRecordsAsFound() {
+        run.event(0, "check-delivery", "load-verdict", "verdict", "incomplete", "topic", "a", "acknowledged", 100)
+                .with("found", 70, "lost", 0, "gaps", 30, "incomplete", List.of("it is compacted"));
+
+        assertHeadline(
+                Severity.INCOMPLETE,
+                "30 of 100 acknowledged records could not be checked.",
+                "Topic a: it is compacted. No lost records were found. Load test: 70 of 100 records found in a");
+    }
+
+    @Test
+    void doesNotBlamePermittedDuplicates() {
+        addDeliveryVerdict("fail", "a", 100, 0)
+                .with("phantoms", 1, "duplicates", 2, "permitted", List.of("duplicates"))
+                .with("reasons", List.of(Map.of("cause", "sent-again", "records", 2)));
+
+        assertHeadline(
+                Severity.FAIL,
+                "The log contains 1 record that no known producer sent.",
+                "100 of 100 records found in a The log contains 2 duplicate records, which the producer's settings"
+                        + " permit.");
+    }
+
+    @Test
+    void namesTopicWithoutAcknowledgements() {
+        addDeliveryVerdict("pass", "a", 100, 0);
+        addDeliveryVerdict("incomplete", "b", 0, 0);
+
+        assertHeadline(
+                Severity.INCOMPLETE,
+                "Some clients received no acknowledgements for records in b, so the check is inconclusive for them.",
+                "No lost records were found. 0 of 0 records found in b 100 of 100 records found in a");
+    }
+
+    @Test
+    void explainsTheTopicsThatLostMost() {
+        for (int lost = 1; lost <= 6; lost++) {
+            addDeliveryVerdict("fail", "t" + lost, 100, lost)
+                    .with("reasons", List.of(Map.of("cause", "leader-alone", "records", lost)));
+        }
+
+        List<String> causes = summarize(run.toLiveRun()).headline().explanation();
+
+        assertEquals(
+                List.of("t6", "t5", "t4", "t3", "t2"),
+                causes.stream().map(cause -> cause.split(":")[0]).toList());
+    }
+
+    @Test
     void reportsFailuresOfAllTopics() {
         addDeliveryVerdict("fail", "a", 100, 40);
         addDeliveryVerdict("fail", "b", 100, 0).with("duplicates", 1);
@@ -43,7 +102,7 @@ class CheckResultsTest {
         assertHeadline(
                 Severity.FAIL,
                 "40 acknowledged records were lost.",
-                "The log contains 1 duplicate record. 40 of 200 records lost in a and b");
+                "The log contains 1 duplicate record. 40 of 100 records lost in a 100 of 100 records found in b");
     }
 
     /** The producer that lost records can have different settings from the run's other producers. */
@@ -58,7 +117,8 @@ class CheckResultsTest {
                 Severity.FAIL,
                 "40 acknowledged records were lost.",
                 "audit: The producer used acks=1, so the leader acknowledged each record without waiting for it to be"
-                        + " replicated. Set acks=all. 40 of 200 records lost in audit and orders");
+                        + " replicated. Set acks=all. 40 of 100 records lost in audit"
+                        + " 100 of 100 records found in orders");
     }
 
     @Test
@@ -79,11 +139,18 @@ class CheckResultsTest {
         run.event(0, "witness", "said-verdict", "verdict", "fail", "group", "g", "said", 9)
                 .with("committedNotProcessed", 2, "saidProcessedTwice", 3, "incomplete", List.of("output is buffered"));
 
+        String unreported =
+                "The consumer group committed offsets for 2 records that the program didn't report as processed.";
+        String caveat = "Some of the records that the program reported couldn't be compared with the log. Group g:"
+                + " output is buffered.";
         assertHeadline(
-                Severity.FAIL,
-                "The consumer group committed offsets for 2 records that the program didn't report as processed. The"
-                        + " program reported 3 records as processed more than once.",
-                "");
+                Severity.FAIL, unreported + " The program reported 3 records as processed more than once.", caveat);
+
+        run.with("onlyDuplicates", true);
+        assertHeadline(Severity.FAIL, "The consumers processed 3 records more than once despite exactly-once.", caveat);
+
+        run.with("onlyDuplicates", false);
+        assertHeadline(Severity.FAIL, unreported, "Commit a record only after processing it. " + caveat);
     }
 
     @Test

@@ -140,7 +140,7 @@ class ReportHeaderTest {
         assertContainsInOrder(
                 headerText(unseen),
                 "12 of 982 acknowledged records could not be checked.",
-                "A replica does not answer. No lost records were found.");
+                "Topic critical_data: a replica does not answer. No lost records were found.");
         assertContainsInOrder(
                 headerText(new PlantedRun().delivery("incomplete", 0, 0)),
                 "No records were acknowledged, so the check is inconclusive.");

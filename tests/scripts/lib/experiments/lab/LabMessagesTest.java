@@ -1,5 +1,7 @@
 package scripts.lib.experiments.lab;
 
+import scripts.lib.teaching.mystery.MysteryFault;
+import java.util.HashSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -255,7 +257,8 @@ class LabMessagesTest {
         Set<String> literals = findAll("\"([\\w.-]++)(?=\")", source);
         Set<String> prefixes = findAll("\"([\\w.-]++)\" \\+ ", source);
         Set<String> scenarioKeys = findAll(" @([\\w.-]++)\n", source);
-        Set<String> words = findAll("(?<![\\w.-])([\\w-]++)", source);
+        Set<String> words = new HashSet<>(findAll("(?<![\\w.-])([\\w-]++)", source));
+        Stream.of(MysteryFault.values()).forEach(fault -> words.add(fault.toString()));
         for (String key : keys) {
             int dot = key.lastIndexOf('.');
             String suffix = key.substring(dot + 1);

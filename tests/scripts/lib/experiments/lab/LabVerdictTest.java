@@ -1,5 +1,6 @@
 package scripts.lib.experiments.lab;
 
+import scripts.lib.checks.delivery.Anomaly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -89,6 +90,31 @@ class LabVerdictTest {
     }
 
     @Test
+    void endingCoversEveryFailure() {
+        verdict.delivery = deliveryWithLoss("critical_data", 3);
+        verdict.group = new LabGroupResult(
+                List.of(allDelivered(), reportedAsProcessedExcept(4), PlantedVerdicts.lost("output", 5)));
+        verdict.expectations = List.of(new ScenarioExpectations.Result("epoch changed", false, "It is 7.", "Why."));
+
+        assertEquals(8, verdict.totalLost());
+        assertTrue(finalLine().startsWith("FAIL: 8 acknowledged records were lost."), finalLine());
+        for (String part : List.of("/ledger.jsonl", "/consumers.jsonl", "'epoch changed' wasn't met. It is 7. Why.")) {
+            assertTrue(finalLine().contains(part), finalLine());
+        }
+    }
+
+    @Test
+    void omitsPermittedDuplicatesFromTheFailure() {
+        verdict.delivery = deliveryWithLoss("critical_data", 3);
+        verdict.delivery.worst().outcome().findings().count(Anomaly.DUPLICATE, 2);
+
+        assertEquals(
+                "3 of 10 records lost in critical_data; The log contains 2 duplicate records, which the producer's"
+                        + " settings permit",
+                counts());
+    }
+
+    @Test
     void dataLossTakesPrecedenceOverInconclusiveCheck() throws Exception {
         Experiment.Check findsLoss = () -> verdict.delivery = deliveryWithLoss("critical_data", 3);
         Experiment.Check inconclusive = () -> {
@@ -149,8 +175,8 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("critical_data", 0);
         assertEquals(Cli.INCOMPLETE, verdict.exitCode());
         assertEquals(
-                "INCOMPLETE: the consumer check was inconclusive. The group committed no offsets, so the check can't"
-                        + " detect skipped records. No lost records were found.",
+                "INCOMPLETE: the consumer check was inconclusive. Group lab, topic critical_data: the group committed"
+                        + " no offsets, so the check can't detect skipped records. No lost records were found.",
                 finalLine());
     }
 
@@ -172,14 +198,14 @@ class LabVerdictTest {
     }
 
     @Test
-    void finalLineStartsWithLossAndNamesLedgerWithMostLosses() {
+    void finalLineStartsWithLossAndNamesEachLedgerWithLosses() {
         verdict.delivery = deliveryWithLoss("critical_data", 1);
 
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000);
         String expectedEnd =
                 " 20,000 acknowledged records were lost. With acks=1, the leader acknowledges a record without waiting"
                         + " for it to be replicated. Set acks=all."
-                        + advice("load-ledger.jsonl");
+                        + advice("ledger.jsonl") + advice("load-ledger.jsonl");
         assertTrue(finalLine().startsWith("FAIL: 20,001 acknowledged records were lost."), finalLine());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
 
@@ -199,7 +225,7 @@ class LabVerdictTest {
                         + " flushed it to disk. With acks=all, the leader waits for replication but not for a flush, so"
                         + " this setting doesn't protect against a simultaneous power loss. Set flush.messages=1 on the"
                         + " topic, or use independent power supplies."
-                        + advice("load-ledger.jsonl");
+                        + advice("ledger.jsonl") + advice("load-ledger.jsonl");
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
         assertEquals(1, Pattern.compile("20,003").matcher(finalLine()).results().count(), finalLine());
 
@@ -215,9 +241,10 @@ class LabVerdictTest {
 
         String reason = "990 acknowledged records were lost. With acks=1, the leader acknowledges a record without"
                 + " waiting for it to be replicated.";
-        String expectedCounts = "990 of 2,000 records lost in audit and critical_data; Load";
+        String expectedCounts =
+                "990 of 1,000 records lost in audit; 1,000 of 1,000 records found in critical_data; Load";
         String expectedEnd = " audit: " + reason + " Set acks=all. test_topic: " + reason.replace("990", "20,000")
-                + " Set acks=all." + advice("ledger.jsonl");
+                + " Set acks=all." + advice("ledger.jsonl") + advice("load-ledger.jsonl");
         assertTrue(counts().contains(expectedCounts), counts());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
         assertFalse(

@@ -1514,8 +1514,10 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            var accepted = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
-            for (Endpoint.State state : accepted.toList()) {
+            if (found.containsKey(Endpoint.USABLE)) {
+                return found.get(Endpoint.USABLE);
+            }
+            for (Endpoint.State state : tolerated) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }
@@ -2087,12 +2089,16 @@ public class ResilientProducer implements Callable<Integer> {
     public static final class Numbers {
         /** Makes all numeric options of the command line accept these notations. */
         public static void registerConverters(CommandLine commandLine) {
-            commandLine.registerConverter(long.class, Numbers::parseLong);
-            commandLine.registerConverter(Long.class, Numbers::parseLong);
-            commandLine.registerConverter(int.class, Numbers::parseInt);
-            commandLine.registerConverter(Integer.class, Numbers::parseInt);
-            commandLine.registerConverter(double.class, Numbers::parseDouble);
-            commandLine.registerConverter(Double.class, Numbers::parseDouble);
+            // Java 17 crashes while it archives a class that repeats a method reference, so these are loops.
+            for (var type : List.of(long.class, Long.class)) {
+                commandLine.registerConverter(type, Numbers::parseLong);
+            }
+            for (var type : List.of(int.class, Integer.class)) {
+                commandLine.registerConverter(type, Numbers::parseInt);
+            }
+            for (var type : List.of(double.class, Double.class)) {
+                commandLine.registerConverter(type, Numbers::parseDouble);
+            }
         }
 
         public static long parseLong(String text) {

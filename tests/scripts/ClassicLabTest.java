@@ -87,7 +87,8 @@ class ClassicLabTest {
         assertEquals(List.of(load.get("found"), "test_topic"), List.of(event.get("found"), event.get("topic")));
         String counts = String.format(Locale.US, "%,d of %<,d", (int) load.get("acknowledged"));
         assertTrue(
-                lab.run().out().contains("\nLoad test: " + counts + " records found in test_topic"), lab.run().out());
+                lab.run().out().contains("\nLoad test: " + counts + " records found in test_topic"),
+                lab.run().out());
     }
 
     @Test

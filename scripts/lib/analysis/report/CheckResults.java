@@ -129,7 +129,8 @@ final class CheckResults {
         RunAdvice advice = new RunAdvice(
                 causesByPrefix.values().stream().flatMap(List::stream).toList());
         List<String> sentences = new ArrayList<>();
-        var explained = causesByPrefix.entrySet().stream().filter(causes -> !causes.getValue().isEmpty());
+        var explained = causesByPrefix.entrySet().stream()
+                .filter(causes -> !causes.getValue().isEmpty());
         explained.limit(MAX_LISTED_TOPICS).forEach(causes -> {
             for (Diagnosis cause : Diagnosis.sum(causes.getValue().stream())) {
                 boolean explainsAll = cause.explainsLoss() && cause.records() == lostRecords();

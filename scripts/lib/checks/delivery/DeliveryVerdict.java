@@ -1,8 +1,8 @@
 package scripts.lib.checks.delivery;
 
-import java.util.stream.Stream;
 import java.time.Instant;
 import java.util.*;
+import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.ShortVerdict;

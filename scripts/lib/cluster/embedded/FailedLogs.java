@@ -1,12 +1,12 @@
 package scripts.lib.cluster.embedded;
 
-import java.util.List;
-import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 

@@ -2,8 +2,10 @@ package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -75,7 +77,7 @@ public final class NodePorts {
     private static Optional<ServerSocket> bind(int port) throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
-            socket.bind(new InetSocketAddress("127.0.0.1", port));
+            socket.bind(loopback(port));
             return Optional.of(socket);
         } catch (BindException inUse) {
             socket.close();
@@ -188,10 +190,14 @@ public final class NodePorts {
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress("127.0.0.1", port));
+            socket.bind(loopback(port));
             return true;
         } catch (IOException inUse) {
             return false;
         }
+    }
+
+    private static InetSocketAddress loopback(int port) throws UnknownHostException {
+        return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ class FailedLogsTest {
     /** A process that only waits stands in for a node that never opens its port. */
     private Cli.Exit failToStart(LocalCluster cluster) throws Exception {
         try (Socket closedPort = new Socket()) {
-            closedPort.bind(new InetSocketAddress("127.0.0.1", 0));
+            closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             var spec = new NodeSpec(1, NodeSpec.Role.COMBINED, closedPort.getLocalPort(), "", "", BrokerJars.OWN);
             cluster.reshape(new ClusterShape(List.of(spec), ClusterShape.Security.NONE));
 

@@ -1,7 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import scripts.lib.teaching.mystery.MysteryFault;
-import java.util.HashSet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -17,6 +15,7 @@ import java.util.*;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -51,6 +50,7 @@ import scripts.lib.experiments.engine.ProbeMeaning;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.teaching.mystery.MysteryFault;
 import support.PlantedRun;
 import support.Repository;
 import support.TestCluster;

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import scripts.lib.checks.delivery.Anomaly;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import scripts.ResilientProducer;
+import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.PlantedVerdicts;

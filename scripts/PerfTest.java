@@ -3060,7 +3060,7 @@ public class PerfTest implements Callable<Integer> {
     public static final class Numbers {
         /** Makes all numeric options of the command line accept these notations. */
         public static void registerConverters(CommandLine commandLine) {
-            // Java 17 crashes while it archives a class that repeats a method reference, so these are loops.
+            // These are loops because Java 17 crashes if it archives two equal method references for picocli.
             for (var type : List.of(long.class, Long.class)) {
                 commandLine.registerConverter(type, Numbers::parseLong);
             }

@@ -65,16 +65,23 @@ public record PhaseChart(String title, List<Row> rows) implements Chart {
 
         for (Row row : rows) {
             lines.add("section " + Chart.sanitize(row.name));
-            row.bars.forEach(bar -> lines.add("    " + formatTask(bar)));
+            lines.addAll(formatTasks(row));
         }
         return Chart.diagram(MERMAID_CONFIG, "gantt", lines);
     }
 
-    private static String formatTask(Bar bar) {
-        // Mermaid treats a task with no duration as a milestone and doesn't draw it, so each task lasts at least 1 ms.
-        Instant end = Collections.max(List.of(bar.to, bar.from.plusMillis(1)));
-        String times = TIME_FORMAT.format(bar.from) + ", " + TIME_FORMAT.format(end);
-        return Chart.sanitize(bar.name) + " :" + bar.kind.mermaidTag + times;
+    /** Mermaid doesn't draw a task without a duration, so each task lasts at least 1 ms, and may delay the next. */
+    private static List<String> formatTasks(Row row) {
+        List<String> tasks = new ArrayList<>();
+        Instant end = Instant.MIN;
+        for (Bar bar : row.bars) {
+            Instant start = Collections.max(List.of(bar.from, end));
+            end = Collections.max(List.of(bar.to, start.plusMillis(1)));
+
+            String times = TIME_FORMAT.format(start) + ", " + TIME_FORMAT.format(end);
+            tasks.add("    " + Chart.sanitize(bar.name) + " :" + bar.kind.mermaidTag + times);
+        }
+        return tasks;
     }
 
     /** All rows start at the left margin and use the same time scale. */

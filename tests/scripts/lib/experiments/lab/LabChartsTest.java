@@ -9,6 +9,7 @@ import java.nio.file.*;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.*;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.*;
@@ -34,6 +35,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.teaching.notebook.Chart;
 import scripts.lib.teaching.notebook.MarkdownNotebook;
 import scripts.lib.teaching.notebook.NotebookPart;
+import scripts.lib.teaching.notebook.PhaseChart;
 import support.Browser;
 import support.PlantedRun;
 import support.Repository;
@@ -171,6 +173,16 @@ public class LabChartsTest {
                             && gantt.contains(", " + TIME.format(worst.to())),
                     worst + "\n" + gantt);
         }
+    }
+
+    @Test
+    void aPhaseWithoutADurationDoesNotOverlapTheNextOne() {
+        Instant start = Instant.EPOCH;
+        var election = new PhaseChart.Bar(PhaseChart.Kind.ELECTION, "election", start, start);
+        var wait = new PhaseChart.Bar(PhaseChart.Kind.WAIT, "wait", start, start.plusSeconds(1));
+        var chart = new PhaseChart("Stalls", List.of(new PhaseChart.Row("kill", List.of(election, wait))));
+
+        assertEquals(2, check(chart.mermaid().lines().toList()));
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.*;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import support.OwnCluster;
 import support.TestCluster;
 
 /** Tests a cluster with dedicated controllers: what scripts show of it, and what clients notice of its controllers. */
@@ -21,6 +22,7 @@ class ClusterShapesTest {
     private static final String TOPIC = "shaped";
 
     private final Path data = TestCluster.HOME.resolve("shaped");
+    private final OwnCluster cluster = new OwnCluster(data);
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
     private Path ledger;
@@ -29,10 +31,8 @@ class ClusterShapesTest {
 
     @BeforeAll
     void dedicated() throws Exception {
-        TestCluster.down();
-        cluster(data, "up", "--timeouts", "fast", "--brokers", "3", "--controllers", "3")
-                .exits(0);
-        assertEquals(0, TestCluster.run(CreateTopic::run, TOPIC).code());
+        cluster.up("--timeouts", "fast", "--brokers", "3", "--controllers", "3");
+        assertEquals(0, cluster.run(CreateTopic::run, TOPIC).code());
     }
 
     @AfterAll
@@ -51,7 +51,7 @@ class ClusterShapesTest {
     void produce() throws Exception {
         ledger = TestCluster.HOME.resolve("shaped-" + System.nanoTime() + ".jsonl");
         String[] args = {"--topic", TOPIC, "--rate", "100", "--ledger", ledger.toString()};
-        producer = TestSenders.quiet(args);
+        producer = TestSenders.quiet(cluster.withAddress(args));
         producing = background.submit(producer::produce);
         awaitWrites();
     }
@@ -68,20 +68,22 @@ class ClusterShapesTest {
         producer.stop();
         ResilientProducer.Summary sent = producing.get(1, TimeUnit.MINUTES);
         assertEquals(List.of(sent.sent(), 0L, 0L), List.of(sent.acknowledged(), sent.failed(), sent.indeterminate()));
-        TestCluster.run(CheckDelivery::run, ledger.toString()).exits(0);
+        cluster.run(CheckDelivery::run, ledger.toString()).exits(0);
         return sent.longestGap().length().toMillis();
     }
 
-    private static int controller() {
-        return Integer.parseInt(TestCluster.run(FindController::run).out().strip());
+    private int controller() {
+        return Integer.parseInt(cluster.run(FindController::run).out().strip());
     }
 
     @Order(1)
     @Test
     void brokersAndControllersAreShownApart() throws Exception {
         String status = cluster(data, "status").exits(0).out();
-        assertTrue(status.matches("(?s).*kafka03 +3 .* 29392 .*kafka11 +11 .* 30193 .*\\(controller\\).*"), status);
-        String isr = TestCluster.run(WatchIsr::run, "--once").out();
+        String brokerRow = "kafka03 +3 .* " + cluster.clientPort(3) + " .*";
+        String controllerRow = "kafka11 +11 .* " + cluster.controllerPort(11) + " .*\\(controller\\).*";
+        assertTrue(status.matches("(?s).*" + brokerRow + controllerRow), status);
+        String isr = cluster.run(WatchIsr::run, "--once").out();
         assertTrue(isr.contains("dedicated controllers 11,12,13\nbrokers 1,2,3\n"), isr);
         String impact = killNode("controller", "--dry-run").err();
         assertTrue(
@@ -93,7 +95,7 @@ class ClusterShapesTest {
     @Order(2)
     @Test
     void noPartitionNoticesTheDeathOfADedicatedController() throws Exception {
-        Cli.Common common = Connection.of("watch-leaders", TestCluster.quiet(), events::add, List.of());
+        Cli.Common common = Connection.of("watch-leaders", TestCluster.quiet(), events::add, List.of(cluster.withAddress()));
         LeaderWatch leaders = new LeaderWatch(common, Set.of(TOPIC), false);
         Future<Boolean> watching = background.submit(leaders::watch);
         TestCluster.await(
@@ -119,7 +121,7 @@ class ClusterShapesTest {
         String replaced =
                 cluster(data, "replace-controller", "" + node).exits(0).out();
         assertTrue(replaced.matches("kafka" + node + " removed as a voter.*\nkafka" + node + " added .*\n"), replaced);
-        List<String> members = TestCluster.run(FindController::run, "--long")
+        List<String> members = cluster.run(FindController::run, "--long")
                 .out()
                 .lines()
                 .skip(2)
@@ -137,7 +139,7 @@ class ClusterShapesTest {
     @Order(4)
     @Test
     void anInterruptedReplacementIsFinishedByTheSameCommand() throws Exception {
-        try (Admin admin = TestCluster.admin()) {
+        try (Admin admin = cluster.admin()) {
             var voter = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
                     .filter(each -> each.replicaId() == 13)
                     .findFirst()

@@ -141,7 +141,7 @@ class ClusterTest {
     @Test
     @Order(6)
     void aTakenPortIsNamedWithItsProcessAndANewClusterHasOthers() throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // This test occupies a default port itself.
         Path home = TestCluster.HOME.resolve("taken");
         Path data = home.resolve("cluster");
         String who = " is in use by process " + ProcessHandle.current().pid() + " (java). ";
@@ -237,7 +237,7 @@ class ClusterTest {
     @Test
     @Order(7)
     void dataOfTwoClustersIsRefused() throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // Data without cluster.json always has the default ports.
         Path data = TestCluster.HOME.resolve("mixed");
         for (int id : List.of(1, 2)) {
             Path folder = data.resolve(NodeSpec.name(id));
@@ -258,7 +258,6 @@ class ClusterTest {
 
     /** Returns a 'cluster up' of which the first node's JVM is there; the shell before it has its arguments, too. */
     private static TestCluster.Child starting(Path data) throws Exception {
-        TestCluster.down();
         TestCluster.Child up = TestCluster.child(Cluster.class, "up", "--data-dir", data.toString());
         TestCluster.await(
                 "a node's process",
@@ -300,7 +299,7 @@ class ClusterTest {
     @Test
     @Order(20)
     void theClassArchiveIsCreatedInTheBackgroundAfterDown() throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // On other ports, up prints an additional line.
         Path home = Files.createDirectories(TestCluster.HOME.resolve("home"));
         Path data = Files.createDirectories(TestCluster.HOME.resolve("theirs"));
         Path theirs = Files.createDirectories(data.resolve("archive")).resolve("thesis.txt");

@@ -169,7 +169,7 @@ class DockerEndpointTest {
     @Tag("nightly")
     @Test
     void anInterruptedLabEndsComposeAndWhatItStarted() throws Exception {
-        TestCluster.down(); // frees its ports
+        TestCluster.down(); // The lab checks that the compose file's ports are free.
         HttpServer engine = engineWithoutContainers();
         Path bin = Files.createDirectory(home.resolve("bin")),
                 pid = home.resolve("pid"),
@@ -203,7 +203,7 @@ class DockerEndpointTest {
     /** Ctrl-C in a terminal reaches all that runs there, unless it has a session of its own. */
     @Test
     void ctrlCDoesNotCutOffWhatAFailedLabCleansUp() throws Exception {
-        TestCluster.down(); // frees its ports
+        TestCluster.down(); // The lab checks that the compose file's ports are free.
         HttpServer engine = engineWithoutContainers();
         Path bin = Files.createDirectory(home.resolve("bin")), down = home.resolve("down"), out = home.resolve("out");
         String cases = " *' up '*) exit 1 ;; *' down '*) echo began > %1$s; sleep 1; echo ended >> %1$s; exit 1 ;; ";

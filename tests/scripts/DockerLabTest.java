@@ -83,7 +83,7 @@ class DockerLabTest {
 
     private void leavesNothing(int faults, String... scenario) throws Exception {
         TestEngine.requireEngine();
-        TestCluster.down(); // frees its ports
+        TestCluster.down(); // The compose file publishes the default ports.
         TestEngine.owned(() -> {
             passed(lab(TestCluster.with(scenario, "--runtime", "docker", "--timeouts", "fast")), "docker", faults);
             String ours = "label=" + TestEngine.PROJECT;
@@ -162,7 +162,7 @@ class DockerLabTest {
         String[] steps = scenario(
                 "kill controller as victim", "await controller", "await writes", "start victim", "await in-sync");
         TestEngine.requireEngine();
-        TestCluster.down();
+        TestCluster.down(); // The compose file publishes the default ports.
         String file =
                 TestEngine.COMPOSE.resolveSibling("compose.dedicated.yaml").toString();
         TestEngine.owned(() -> {
@@ -182,7 +182,7 @@ class DockerLabTest {
     @Order(6)
     void everyCommandOfTheNotebookRunsOnContainers() throws Exception {
         TestEngine.requireEngine();
-        TestCluster.down();
+        TestCluster.down(); // The compose file publishes the default ports.
         String compose = "docker compose -f " + TestEngine.COMPOSE;
         TestEngine.owned(() -> NotebookTest.run(
                 folder,

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
+import support.AvoidsDefaultPorts;
 import support.FinishedLab;
 import support.TestCluster;
 
@@ -25,6 +26,7 @@ import support.TestCluster;
  * must survive all of them. FaultsTest, LinksTest and PowerOffTest inject the other faults of a node.
  */
 @Tag("lab")
+@AvoidsDefaultPorts
 class EveryFaultTest {
     private static final List<String> WIRE_FAULTS = List.of(
             "delay produce by 200ms once",
@@ -58,7 +60,6 @@ class EveryFaultTest {
 
     @BeforeAll
     static void runTheLab() throws Exception {
-        TestCluster.down();
         String wireFaults =
                 WIRE_FAULTS.stream().map(fault -> fault + "\nawait writes\n").collect(Collectors.joining());
         Path scenario = Files.writeString(TestCluster.HOME.resolve("every-fault.txt"), wireFaults + OTHER_FAULTS);

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import scripts.lib.core.cli.Cli;
+import support.OwnCluster;
 import support.TestCluster;
 
 /** Runs the commands of {@link SecurityTest} against a single node whose certificate has expired. */
@@ -12,6 +12,7 @@ import support.TestCluster;
 @Tag("nightly")
 class ExpiredCertificateTest {
     private final Path dataDir = TestCluster.HOME.resolve("expired");
+    private final OwnCluster cluster = new OwnCluster(dataDir);
 
     @AfterEach
     void stopCluster() {
@@ -20,13 +21,11 @@ class ExpiredCertificateTest {
 
     @Test
     void everyCommandNamesTheExpiredCertificate() throws Exception {
-        TestCluster.down();
-        TestCluster.cluster(dataDir, "up", "--timeouts", "fast", "--nodes", "1", "--security", "tls", "--expired")
-                .exits(Cli.OK);
+        cluster.up("--timeouts", "fast", "--nodes", "1", "--security", "tls", "--expired");
         String config = dataDir.resolve("client.properties").toString();
 
         for (SecurityTest.Attempt attempt : SecurityTest.attempts().toList()) {
-            String[] args = TestCluster.with(attempt.args(), "-b", Cli.Common.LAB_NODES, "--command-config", config);
+            String[] args = TestCluster.with(attempt.args(), "-b", cluster.bootstrap(), "--command-config", config);
             SecurityTest.assertRefused(TestCluster.run(attempt.script(), args), "certificate expired");
         }
     }

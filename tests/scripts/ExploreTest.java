@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import support.AvoidsDefaultPorts;
 import support.TestCluster;
 
 /** Runs {@code lab --explore} on a real cluster. */
 @Tag("faults")
+@AvoidsDefaultPorts
 class ExploreTest {
     /** The first schedule of this seed isolates a node for long enough to fence it. */
     private static final String ISOLATING_SEED = "15";

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import support.OwnCluster;
 import support.Repository;
 import support.TestCluster;
 
@@ -39,19 +39,12 @@ class HealthTest {
     private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
 
     private final Path dataDir = TestCluster.HOME.resolve("healthy");
+    private final OwnCluster cluster = new OwnCluster(dataDir);
     private final Path broker2Config = dataDir.resolve("kafka02/server.properties");
 
     @BeforeAll
     void startCluster() throws Exception {
-        TestCluster.down();
-        assertSucceeds(
-                Cluster::run,
-                "up",
-                "--timeouts=fast",
-                "--brokers=3",
-                "--controllers=3",
-                "--security=sasl",
-                "--data-dir=" + dataDir);
+        cluster.up("--timeouts=fast", "--brokers=3", "--controllers=3", "--security=sasl");
 
         assertSucceeds(CreateTopic::run, asUser("client", "orders", "--partitions=6"));
         Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(asUser("client")));
@@ -76,7 +69,7 @@ class HealthTest {
     /** Adds the options that connect as the given user, using that user's properties from the data directory. */
     private String[] asUser(String user, String... args) {
         String config = dataDir.resolve(user + ".properties").toString();
-        return TestCluster.with(args, "-b", Cli.Common.LAB_NODES, "--command-config", config);
+        return TestCluster.with(args, "-b", cluster.bootstrap(), "--command-config", config);
     }
 
     private void kill(String... args) {
@@ -204,7 +197,7 @@ class HealthTest {
         awaitDocumentedOutput("`advertised.listeners`", "client");
 
         kill("2", "--mode=stop");
-        editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + NodeSpec.clientPort(2));
+        editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + cluster.clientPort(2));
         restore("2");
     }
 

@@ -19,10 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
+import support.AvoidsDefaultPorts;
 import support.TestCluster;
 
 /** Runs the commands of docs/results/known-failures.md, both where the failure occurs and where it is fixed. */
 @Tag("lab")
+@AvoidsDefaultPorts
 class KnownFailuresTest {
     @TempDir
     Path directory;
@@ -30,8 +32,7 @@ class KnownFailuresTest {
     private Path dataDir;
 
     @BeforeEach
-    void stopSharedCluster() throws Exception {
-        TestCluster.down();
+    void chooseDataDir() {
         dataDir = TestCluster.HOME.resolve("known-" + directory.getFileName());
     }
 

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
+import support.AvoidsDefaultPorts;
 import support.TestCluster;
 
 /** Solves each kind of mystery on a real cluster, using only the commands that are available to a student. */
 @Order(91)
 @Tag("lab")
 @Tag("nightly")
+@AvoidsDefaultPorts
 class LabMysteryRunTest {
     private final Path dataDir = TestCluster.HOME.resolve("mystery");
     private final StringWriter labOutput = new StringWriter();
@@ -58,7 +60,6 @@ class LabMysteryRunTest {
     }
 
     void assertSolvable(String seed, String solution, int expectedExitCode) throws Exception {
-        TestCluster.down();
         Lab lab = new Lab();
         lab.answers = new SolverInput();
         String[] args = {"--mystery", "--seed=" + seed, "--timeouts=fast", "--out=" + outDir, "--data-dir=" + dataDir};

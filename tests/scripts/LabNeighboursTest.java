@@ -15,7 +15,9 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.embedded.OursTest;
 import scripts.lib.experiments.scenario.LabScenario;
+import support.AvoidsDefaultPorts;
 import support.OddCluster;
+import support.OwnCluster;
 import support.TestCluster;
 
 /**
@@ -24,6 +26,7 @@ import support.TestCluster;
  */
 @Tag("soak") // Runs twenty labs in a row.
 @Tag("lab")
+@AvoidsDefaultPorts
 class LabNeighboursTest {
     private static final Set<Integer> CTRL_C = Set.of(3, 7, 12, 16);
     private static final Set<Integer> SIGKILL = Set.of(5, 14);
@@ -39,7 +42,6 @@ class LabNeighboursTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void labsLeaveNothingAndTouchNobody(@TempDir Path folder) throws Exception {
-        TestCluster.down();
         Path home = Files.createDirectories(folder.resolve("home"));
         Path notes = Files.writeString(
                 Files.createDirectories(home.resolve("cluster/notes")).resolve("a.txt"), "mine");
@@ -93,6 +95,7 @@ class LabNeighboursTest {
             cluster(
                     "up",
                     "--fresh",
+                    "--port-base=" + OwnCluster.findFreePortBase(),
                     "--brokers=4",
                     "--controllers=1",
                     "--racks=a,b",

@@ -14,13 +14,16 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Tag;
 import scripts.lib.analysis.report.DashboardTest;
 import scripts.lib.analysis.report.ReportTest;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
+import support.AvoidsDefaultPorts;
 import support.TestCluster;
 
-/** Interrupts and repeats the lab. Ordered last, because it takes the ports of the shared cluster. */
+/** Interrupts and repeats the lab. */
 @Order(90)
 @Tag("lab")
+@AvoidsDefaultPorts
 public class LabTest {
     private final Path data = TestCluster.HOME.resolve("lab"), out = TestCluster.HOME.resolve("run");
     private final String[] args = {
@@ -35,11 +38,6 @@ public class LabTest {
         "--data-dir",
         data.toString()
     };
-
-    @BeforeEach
-    void portsAreFree() throws Exception {
-        TestCluster.down();
-    }
 
     @AfterEach
     void runIsOver() throws Exception {
@@ -119,6 +117,7 @@ public class LabTest {
                 "the fault, on the page",
                 () -> ((List<?>) DashboardTest.data(address).get("faults")).size() == 1);
         assertEquals(out.getFileName().toString(), DashboardTest.data(address).get("name"));
+        List<NodeSpec> nodes = new LocalCluster(data).shape().nodes();
         assertEquals(130, child.interrupt(), child.text());
         assertThrows(java.io.IOException.class, () -> DashboardTest.data(address), "it ends with the lab");
         assertEquals(
@@ -132,7 +131,7 @@ public class LabTest {
                 "incomplete",
                 JSON.std.mapFrom(out.resolve("verdict.json").toFile()).get("verdict"));
         TestCluster.events(Files.readAllLines(events));
-        nothingIsLeft();
+        nothingIsLeft(nodes);
     }
 
     @Tag("nightly")
@@ -145,6 +144,7 @@ public class LabTest {
                 "the first kill",
                 () -> !child.process().isAlive()
                         || Files.exists(events) && Files.readString(events).contains("\"type\":\"fault\""));
+        List<NodeSpec> nodes = new LocalCluster(data).shape().nodes();
         do {
             new ProcessBuilder("kill", "-INT", "" + child.process().pid())
                     .start()
@@ -161,13 +161,14 @@ public class LabTest {
                         Lab::run, TestCluster.with(again, "--scenario", shortScenario.toString()))
                 .exits(0);
         assertTrue(next.out().contains(" left over from an earlier run (" + out + ")."), next.out());
-        nothingIsLeft();
+        nothingIsLeft(nodes);
     }
 
-    private void nothingIsLeft() throws Exception {
+    private void nothingIsLeft(List<NodeSpec> nodes) throws Exception {
         assertEquals(List.of(), TestCluster.processesOf(data));
-        for (int id : NodeSpec.IDS)
-            assertFalse(LocalNode.isOpen(NodeSpec.clientPort(id)), "node " + id + " still serves");
+        for (NodeSpec node : nodes) {
+            assertFalse(LocalNode.isOpen(node.firstPort()), "node " + node.id() + " still serves");
+        }
         try (Stream<Path> files = Files.exists(data) ? Files.list(data) : Stream.empty()) {
             assertEquals(List.of(), files.filter(f -> Files.isDirectory(f)).toList(), "the data is deleted");
         }

@@ -33,6 +33,7 @@ import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Endpoint;
+import support.OwnCluster;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -44,29 +45,29 @@ class LinksTest {
     private static final String TOPIC = "linked";
 
     private final Path dataDir = TestCluster.HOME.resolve("linked");
+    private final OwnCluster cluster = new OwnCluster(dataDir);
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
 
     private List<String> connectionsAroundTheLinks;
 
     @BeforeAll
     void startCluster() throws Exception {
-        TestCluster.down();
 
         // The cluster is created without links, because adding them later is the harder case.
-        cluster(dataDir, "up", "--timeouts", "fast").exits(Cli.OK);
+        cluster.up("--timeouts", "fast");
         cluster(dataDir, "down").exits(Cli.OK);
-        cluster(dataDir, "up", "--links", "--timeouts", "fast").exits(Cli.OK);
+        cluster.up("--links", "--timeouts", "fast");
         connectionsAroundTheLinks = connectionsToControllersAtTheClientAddress();
 
         assertEquals(
                 Cli.OK,
-                TestCluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
+                cluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
     }
 
     /** The previous test may have healed a link only a moment ago. */
     @BeforeEach
     void awaitFullIsrs() throws Exception {
-        TestCluster.awaitInSync();
+        cluster.awaitInSync();
     }
 
     @AfterAll
@@ -79,28 +80,28 @@ class LinksTest {
         return cluster(dataDir, "status").exits(Cli.OK).out();
     }
 
-    private static TopicPartitionInfo partition() throws Exception {
-        try (Admin admin = TestCluster.admin()) {
+    private TopicPartitionInfo partition() throws Exception {
+        try (Admin admin = cluster.admin()) {
             var topics = admin.describeTopics(List.of(TOPIC)).allTopicNames().get();
             return topics.get(TOPIC).partitions().get(0);
         }
     }
 
-    private static List<Integer> isr() throws Exception {
+    private List<Integer> isr() throws Exception {
         return partition().isr().stream().map(org.apache.kafka.common.Node::id).toList();
     }
 
-    private static void produceRecord() throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", Cli.Common.LAB_NODES, "acks", "1");
+    private void produceRecord() throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "acks", "1");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(TOPIC, "text")).get();
         }
     }
 
     /** Returns the established connections to a controller's port at 127.0.0.1, where no link fault affects them. */
-    private static List<String> connectionsToControllersAtTheClientAddress() throws Exception {
+    private List<String> connectionsToControllersAtTheClientAddress() throws Exception {
         String ports = NodeSpec.IDS.stream()
-                .map(id -> "%04X".formatted(NodeSpec.controllerPort(id)))
+                .map(id -> "%04X".formatted(cluster.controllerPort(id)))
                 .collect(Collectors.joining("|"));
         String establishedToController = " *\\d+: \\S+ \\S*0100007F:(" + ports + ") 01 .*";
 
@@ -124,7 +125,7 @@ class LinksTest {
     void followerLeavesTheIsrWhileItsLinkToTheLeaderIsCut() throws Exception {
         int leader = partition().leader().id();
         Link link = new Link(leader % 3 + 1, leader);
-        Cli.Common common = Connection.of("cluster", TestCluster.quiet(), events::add, List.of());
+        Cli.Common common = Connection.of("cluster", TestCluster.quiet(), events::add, List.of(cluster.withAddress()));
         ClusterLinks links = new ClusterLinks(dataDir);
 
         links.change(rules -> rules.cut(List.of(link)), common);
@@ -135,7 +136,7 @@ class LinksTest {
 
         // Until the follower leaves the ISR, only the link rules show that the third node is needed.
         String third = "--restart=" + (link.from() % 3 + 1);
-        TestCluster.run(Health::run, third, "--data-dir", dataDir.toString()).exits(Cli.REFUSED);
+        cluster.run(Health::run, third, "--data-dir", dataDir.toString()).exits(Cli.REFUSED);
 
         // A follower that has all records stays in the ISR even if it stops fetching.
         produceRecord();
@@ -173,7 +174,7 @@ class LinksTest {
                         .children()
                         .anyMatch(child -> child.pid() != killed.pid()));
         TestCluster.await("a full ISR", () -> isr().size() == 3);
-        assertEquals(Cli.OK, TestCluster.run(CreateTopic::run, "after-the-kill").code());
+        assertEquals(Cli.OK, cluster.run(CreateTopic::run, "after-the-kill").code());
     }
 
     @Test
@@ -195,12 +196,13 @@ class LinksTest {
     /** The only connection of watch-isr goes to the isolated node, which keeps serving stale metadata. */
     @Test
     void clientsStillReachAnIsolatedNodeAndWatchIsrSeesItLeaveTheIsr() throws Exception {
+        String address = "localhost:" + cluster.clientPort(2);
         String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
         TestCluster.awaitSnapshot(
-                "localhost:29292", Set.of(TOPIC), state -> state.total().inSync() == 3);
+                address, Set.of(TOPIC), state -> state.total().inSync() == 3);
 
         AtomicBoolean isIsolated = new AtomicBoolean();
-        TestCluster.awaitSnapshot("localhost:29292", Set.of(TOPIC), state -> {
+        TestCluster.awaitSnapshot(address, Set.of(TOPIC), state -> {
             if (!isIsolated.getAndSet(true)) {
                 TestCluster.Run fault = TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "isolate"));
                 assertEquals("kafka02 isolated\n", fault.out(), fault.err());
@@ -209,7 +211,7 @@ class LinksTest {
         });
 
         TestCluster.await("the ISR to shrink", () -> isr().size() == 2);
-        assertTrue(Endpoint.answers("localhost", 29292, 5000), "clients should still reach the node");
+        assertTrue(Endpoint.answers("localhost", cluster.clientPort(2), 5000), "clients should still reach the node");
         TestCluster.Run status = cluster(dataDir, "status");
         assertTrue(status.out().contains("isolated"), status.out());
 
@@ -227,8 +229,8 @@ class LinksTest {
     @Test
     void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
         TestCluster.await(
-                "a healthy cluster", () -> TestCluster.run(Health::run).code() == Cli.OK);
-        String formerController = TestCluster.run(FindController::run, "--timeout=30s")
+                "a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
+        String formerController = cluster.run(FindController::run, "--timeout=30s")
                 .exits(Cli.OK)
                 .out()
                 .strip();
@@ -240,7 +242,7 @@ class LinksTest {
         try {
             TestCluster.await(
                     "the former controller to be fenced", () -> !isr().contains(Integer.valueOf(formerController)));
-            String health = TestCluster.run(Health::run).exits(Cli.MISSED).out();
+            String health = cluster.run(Health::run).exits(Cli.MISSED).out();
             assertTrue(
                     health.startsWith("Voter " + formerController + " does not follow the active controller"), health);
         } finally {

@@ -25,6 +25,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 import support.MacOsImitation;
 import support.TestCluster;
+import support.TestRun;
 
 /** Runs whole labs, network faults and the first tier of the tests in a {@link MacOsImitation}. */
 @Tag("shapes")
@@ -42,8 +43,7 @@ class MacOsImitationTest {
 
     @BeforeEach
     void createImitation() throws Exception {
-        // The shared cluster isn't in the way, but it would use memory and CPU time.
-        TestCluster.down();
+        TestRun.needs("cluster");
 
         // Nodes whose data is below TestCluster.HOME are stopped even if the tests are interrupted.
         dataDir = TestCluster.HOME.resolve("mac-" + directory.getFileName());

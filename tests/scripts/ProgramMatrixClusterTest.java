@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import support.AvoidsDefaultPorts;
 import support.Golden;
 import support.Repository;
 import support.TestCluster;
@@ -24,6 +25,7 @@ import support.TestCluster;
 @Order(62)
 @Tag("records")
 @Tag("nightly")
+@AvoidsDefaultPorts
 class ProgramMatrixClusterTest {
     private static final int BATCH_SIZE = 50;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
+import support.OwnCluster;
 import support.TestCluster;
 
 /**
@@ -40,6 +41,7 @@ class RollingRestartTest {
     private static final String TOPIC = "rolling";
 
     private final Path dataDir = TestCluster.HOME.resolve("rolling");
+    private final OwnCluster cluster = new OwnCluster(dataDir);
     private final Queue<String> underMinIsr = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pollCount = new AtomicInteger();
 
@@ -59,14 +61,11 @@ class RollingRestartTest {
     }
 
     private void roll(List<Integer> nodes, String... shape) throws Exception {
-        TestCluster.down();
-        TestCluster.cluster(
-                        dataDir, TestCluster.with(new String[] {"up", "--timeouts=fast", TestCluster.PATIENT}, shape))
-                .exits(Cli.OK);
-        TestCluster.run(CreateTopic::run, TOPIC, "--partitions=6").exits(Cli.OK);
+        cluster.up(TestCluster.with(shape, "--timeouts=fast", TestCluster.PATIENT));
+        cluster.run(CreateTopic::run, TOPIC, "--partitions=6").exits(Cli.OK);
 
         ScheduledExecutorService poller = Executors.newSingleThreadScheduledExecutor();
-        Admin admin = TestCluster.admin();
+        Admin admin = cluster.admin();
         try {
             ScheduledFuture<?> polling =
                     poller.scheduleWithFixedDelay(() -> pollIsrs(admin), 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -77,7 +76,7 @@ class RollingRestartTest {
             }
 
             TestCluster.await(
-                    "a healthy cluster", () -> TestCluster.run(Health::run).code() == Cli.OK);
+                    "a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
             assertTrue(!polling.isDone() && pollCount.get() > ROUNDS * nodes.size(), pollCount + " polls succeeded");
             assertEquals(List.of(), List.copyOf(underMinIsr));
         } finally {
@@ -89,7 +88,7 @@ class RollingRestartTest {
     private void restart(Admin admin, int node, int round) throws Exception {
         TestCluster.await(
                 "approval to restart node " + node + " in round " + round,
-                () -> TestCluster.run(Health::run, "--restart=" + node).code() == Cli.OK);
+                () -> cluster.run(Health::run, "--restart=" + node).code() == Cli.OK);
 
         // Without --force, kill-node refuses to lose the quorum. It knows which processes are running.
         String mode = round % 4 < 2 ? "--mode=kill" : "--mode=stop";

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
+import support.OwnCluster;
 import support.TestCluster;
 
 /** Tests a cluster with TLS and SASL: every script works there, and says in a sentence why it may not. */
@@ -26,11 +26,11 @@ class SecurityTest {
     private static final String[] EXTERNAL = {"1", "--dry-run", "--runtime=external"};
 
     private final Path data = TestCluster.HOME.resolve("secured");
+    private final OwnCluster cluster = new OwnCluster(data);
 
     @BeforeAll
     void secured() throws Exception {
-        TestCluster.down();
-        cluster(data, "up", "--timeouts", "fast", "--security", "sasl-tls").exits(0);
+        cluster.up("--timeouts", "fast", "--security", "sasl-tls");
         assertSucceeds(CreateTopic::run, as("client", TOPIC));
         assertSucceeds(PerfTest::run, as("producer", LOAD.split(" ")));
     }
@@ -48,7 +48,7 @@ class SecurityTest {
     /** Returns the arguments of a script that a user runs, whose client properties are in the data directory. */
     private String[] as(String user, String... args) {
         String config = data.resolve(user + ".properties").toString();
-        return TestCluster.with(args, "-b", Cli.Common.LAB_NODES, "--command-config", config);
+        return TestCluster.with(args, "-b", cluster.bootstrap(), "--command-config", config);
     }
 
     /** A script, how it says that a right is missing, and its arguments. */

@@ -120,7 +120,7 @@ class SigkillTest {
      * quorum and two dead nodes, a whole lab runs.
      */
     private static void killLabs(String... moments) throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // The first lab must be killed while it starts the shared cluster.
         Path scenario = Files.createDirectories(FOLDER).resolve("two.txt"), onlyLook = FOLDER.resolve("look.txt");
         Files.writeString(
                 scenario,

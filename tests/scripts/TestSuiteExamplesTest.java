@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import support.AvoidsDefaultPorts;
 import support.Examples;
 import support.Repository;
 import support.TestCluster;
@@ -20,16 +21,12 @@ import support.TestCluster;
 /** Runs the JUnit and pytest examples in examples/test-suites. */
 @Tag("shell")
 @Tag("nightly")
+@AvoidsDefaultPorts
 class TestSuiteExamplesTest {
     private static final String PYTEST_FILE = "examples/test-suites/test_broker_failure.py";
 
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     @BeforeAll
     static void requirePytest() {

@@ -24,6 +24,7 @@ import scripts.lib.clients.group.ConcurrentLedgerWriters;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
+import support.TestRun;
 import support.Wine;
 
 /**
@@ -40,7 +41,7 @@ class WindowsTest {
 
     @BeforeAll
     static void startWine() throws Exception {
-        TestCluster.down();
+        TestRun.needs("cluster");
         wine = new Wine();
     }
 

@@ -43,8 +43,8 @@ class GoldenTest {
     @Tag("lab")
     @Tag("nightly")
     @Test
+    @AvoidsDefaultPorts
     void aLabThatCutsThePower() throws Exception {
-        TestCluster.down();
         Path out = TestCluster.HOME.resolve("power-cut-one");
         String lab = "--scenario power-cut-one --timeouts fast --records 2000 --rate 50 --out " + out + " --data-dir "
                 + TestCluster.HOME.resolve("power-cut-one-data");

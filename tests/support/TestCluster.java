@@ -120,7 +120,10 @@ public class TestCluster {
                 .await(condition, PATIENCE, new WatchIsr.Listener() {});
     }
 
-    /** Stops the shared cluster, for tests that need its ports; its data stays. */
+    /**
+     * Stops the shared cluster and keeps its data. A test that isn't about the default ports uses {@link OwnCluster} or
+     * {@link AvoidsDefaultPorts} instead.
+     */
     public static synchronized void down() throws Exception {
         TestEngine.down();
         requirePorts();
@@ -307,9 +310,13 @@ public class TestCluster {
 
     /** Returns a client that soon turns to another node if one does not answer because it is paused. */
     public static Admin admin() {
+        return admin(Cli.Common.LAB_NODES);
+    }
+
+    static Admin admin(String addresses) {
         return Admin.create(Map.of(
                 "bootstrap.servers",
-                (Object) Cli.Common.LAB_NODES,
+                (Object) addresses,
                 "request.timeout.ms",
                 2000,
                 "reconnect.backoff.ms",

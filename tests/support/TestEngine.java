@@ -88,7 +88,7 @@ public class TestEngine {
 
     public static synchronized void up(String timeouts) throws Exception {
         requireEngine();
-        if (!ours) TestCluster.down(); // it uses the same ports
+        if (!ours) TestCluster.down(); // The compose file publishes the default ports.
         if (!isUp(timeouts)) mend(timeouts);
         TestCluster.awaitInSync();
     }

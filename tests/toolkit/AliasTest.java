@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.Cluster;
+import support.AvoidsDefaultPorts;
 import support.Repository;
 import support.TestCluster;
 import toolkit.CommandTable.Row;
@@ -23,6 +24,7 @@ import toolkit.CommandTable.Row;
  */
 @Order(90)
 @Tag("shell")
+@AvoidsDefaultPorts
 class AliasTest {
     /** What starts this test, and what SourceFormTest runs through JBang. */
     private static final Set<String> RUN_ELSEWHERE = Set.of("test", "format");
@@ -30,8 +32,7 @@ class AliasTest {
     private static Path folder;
 
     @BeforeAll
-    static void makeRoom() throws Exception {
-        TestCluster.down();
+    static void createHome() throws Exception {
         folder = Files.createDirectories(TestCluster.HOME.resolve("aliases"));
         Files.createSymbolicLink(
                 folder.resolve("cache"), TestCluster.HOME.resolve("cache").toRealPath());

@@ -90,7 +90,7 @@ class JupyterTest {
     /** Executes a notebook, and returns its JSON including the cell outputs. */
     private String execute(String name, String text) throws Exception {
         String python = findPython();
-        TestCluster.down(); // The notebook needs the same ports.
+        TestCluster.down(); // The notebook must work on the ports that a new user gets.
         for (String linkName : List.of("jbang", "jbang-catalog.json", "scripts", "compose")) {
             Files.createSymbolicLink(directory.resolve(linkName), Repository.ROOT.resolve(linkName));
         }

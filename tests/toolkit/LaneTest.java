@@ -25,6 +25,8 @@ class LaneTest {
                 String text = Files.readString(file);
                 boolean onTheCluster = text.contains("TestCluster.healthy(")
                         || text.contains("TestCluster.down(")
+                        || text.contains("new OwnCluster(")
+                        || text.contains("@AvoidsDefaultPorts")
                         || text.contains("CrashTestOutcome.")
                         || text.contains("extends DeliveryFixture");
                 boolean onDocker = file.getFileName().toString().contains("Docker")

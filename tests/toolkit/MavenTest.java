@@ -19,11 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Output;
+import support.AvoidsDefaultPorts;
 import support.FileServer;
 import support.MavenBuild;
 import support.Postgres;
 import support.Repository;
 import support.TestCluster;
+import support.TestRun;
 
 /** Runs {@code mvn package} with one class of unit tests, and then uses the release outside the checkout. */
 @Order(92)
@@ -45,7 +47,7 @@ class MavenTest {
     @BeforeAll
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     static void buildTheRelease() throws Exception {
-        TestCluster.down();
+        TestRun.needs("cluster");
         build = MavenBuild.runIn(Repository.ROOT, QUICK_JVM, "--offline", "package", "-Dtest=ChecksumTest")
                 .exits(0);
     }
@@ -65,6 +67,7 @@ class MavenTest {
     }
 
     @Test
+    @AvoidsDefaultPorts
     void theReleaseCatalogRunsTheLabWithFewRequests() throws Exception {
         try (FileServer server = new FileServer(MavenBuild.RELEASE)) {
             runJBang("trust", "add", server.url()).exits(0);

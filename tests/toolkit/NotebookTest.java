@@ -37,7 +37,7 @@ public class NotebookTest {
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void everyCommandOfTheNotebookRuns(@TempDir Path folder) throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // The tutorial must work on the ports that a new user gets.
         run(folder, text -> text, PRINTED);
     }
 
@@ -46,7 +46,7 @@ public class NotebookTest {
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void threeStudentsDoItOnOneMachine(@TempDir Path folder) throws Exception {
-        TestCluster.down();
+        TestCluster.down(); // The students compete for the default ports.
         List<Callable<Set<String>>> students = new ArrayList<>();
         for (String name : List.of("ann", "ben", "cleo")) {
             Path own = Files.createDirectory(folder.resolve(name));

@@ -8,6 +8,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.*;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 import support.ChildArchive;
+import support.OwnCluster;
 import support.Repository;
 import support.TestCluster;
 
@@ -70,7 +72,7 @@ class OlderKafkaTest {
     }
 
     /** A cluster of other brokers, and the commands that break and start its nodes. */
-    private record Brokers(Path folder, String killCommand, String startCommand) {
+    private record Brokers(Path folder, String bootstrap, String killCommand, String startCommand) {
         List<String> arguments(Use use) {
             List<String> arguments = new ArrayList<>();
             for (String word : use.words) {
@@ -80,13 +82,15 @@ class OlderKafkaTest {
                     arguments.add(word.replace("DIR", folder.toString()));
                 }
             }
-            arguments.addAll(List.of("-b", Cli.Common.LAB_NODES));
+            arguments.addAll(List.of("-b", bootstrap));
             return arguments;
         }
     }
 
     @TempDir
     Path folder;
+
+    private OwnCluster cluster;
 
     @ParameterizedTest
     @ValueSource(strings = {"3.7.2", "3.9.1", "4.0.1", ZOOKEEPER})
@@ -100,7 +104,7 @@ class OlderKafkaTest {
         } catch (Cli.Exit notHere) {
             assumeTrue(false, "Kafka " + kafka + " couldn't be downloaded before the tests started.");
         }
-        TestCluster.down();
+        cluster = new OwnCluster(Path.of(data()));
         List<String> wrong = new ArrayList<>();
         try {
             Brokers brokers = version.equals(ZOOKEEPER) ? withZooKeeper(kafka) : embedded(kafka);
@@ -161,12 +165,11 @@ class OlderKafkaTest {
     }
 
     private Brokers embedded(String kafka) {
-        TestCluster.cluster(data(), "up", "--kafka", kafka, "--timeouts", "fast")
-                .exits(0);
+        cluster.up("--kafka", kafka, "--timeouts", "fast");
         String pid = "$(sed -n 's/.*\"pid\" : \\([0-9]*\\).*/\\1/p' " + data() + "/{name}/node.json)";
         String start = String.join(" ", ChildArchive.java()) + " " + KillNode.class.getName()
                 + " {id} --restore --data-dir " + data();
-        return new Brokers(folder, "kill -KILL " + pid, start);
+        return new Brokers(folder, cluster.bootstrap(), "kill -KILL " + pid, start);
     }
 
     /** Ends the processes of the cluster with ZooKeeper. */
@@ -185,19 +188,20 @@ class OlderKafkaTest {
     }
 
     private Brokers withZooKeeper(String kafka) throws Exception {
+        int zooKeeperPort = cluster.controllerPort(1);
         Files.writeString(folder.resolve("classes"), BrokerJars.argument(kafka));
         Files.writeString(
-                folder.resolve("0"), "dataDir=" + folder + "/zookeeper\nclientPort=2181\nadmin.enableServer=false\n");
+                folder.resolve("0"), "dataDir=" + folder + "/zookeeper\nclientPort=" + zooKeeperPort + "\nadmin.enableServer=false\n");
         for (int id : NodeSpec.IDS) {
             Files.writeString(folder.resolve("" + id), """
                 broker.id=%d
                 listeners=PLAINTEXT://localhost:%d
                 log.dirs=%s/data%1$d
-                zookeeper.connect=localhost:2181
+                zookeeper.connect=localhost:%4$d
                 zookeeper.session.timeout.ms=6000
                 default.replication.factor=3
                 offsets.topic.num.partitions=3
-                """.formatted(id, NodeSpec.clientPort(id), folder));
+                """.formatted(id, cluster.clientPort(id), folder, zooKeeperPort));
         }
         // A session of its own: the command that starts a node ends its children when it is given up.
         Path start =
@@ -213,10 +217,13 @@ class OlderKafkaTest {
                     .redirectOutput(new File("/dev/null"))
                     .start()
                     .waitFor();
-            int port = id == 0 ? 2181 : NodeSpec.clientPort(id);
+            int port = id == 0 ? zooKeeperPort : cluster.clientPort(id);
             TestCluster.await("node " + id, () -> LocalNode.isOpen(port));
         }
+        String bootstrap = NodeSpec.IDS.stream()
+                .map(id -> "localhost:" + cluster.clientPort(id))
+                .collect(Collectors.joining(","));
         // ZooKeeper refuses a broker while the session of its life before goes on.
-        return new Brokers(folder, "kill -KILL $(cat " + folder + "/{id}.pid) && sleep 7", "sh " + start + " {id}");
+        return new Brokers(folder, bootstrap, "kill -KILL $(cat " + folder + "/{id}.pid) && sleep 7", "sh " + start + " {id}");
     }
 }

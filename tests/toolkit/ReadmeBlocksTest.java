@@ -56,7 +56,7 @@ class ReadmeBlocksTest {
         List<String> blocks = blocksBeforeCrashTest();
         assertEquals(2, blocks.size(), "This test must run every block: " + blocks);
 
-        TestCluster.down();
+        TestCluster.down(); // The README's commands must work on the ports that a new user gets.
         Files.createDirectories(clone);
         Examples.run("cp", "-R", "jbang", "jbang-catalog.json", "scripts", "compose", clone.toString());
         try {

@@ -37,6 +37,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.experiments.lab.LabChartsTest;
 import scripts.lib.experiments.lab.LabRun;
+import support.AvoidsDefaultPorts;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -345,9 +346,9 @@ public class ScreenTest {
     @Tag("screen")
     @Tag("nightly")
     @Test
-    @Order(Integer.MAX_VALUE) // A later test would have to restart the shared cluster.
+    @Order(1) // The other tests start the shared cluster, which would use CPU time beside this one.
+    @AvoidsDefaultPorts
     void theLabShowsWhatGoesOnInRussianAndLeavesItsTextInOrder() throws Exception {
-        TestCluster.down();
         Path out = TestCluster.HOME.resolve("r1");
         Files.createDirectories(out.resolve("report.html"));
         terminal = Terminal.of(

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.*;
 import scripts.CreateTopic;
 import scripts.Dashboard;
 import support.Browser;
+import support.OwnCluster;
 import support.TestCluster;
 
 /** Tests the page on a cluster with 10,000 partitions; bench scale has the command lines. */
@@ -19,15 +20,15 @@ class PageScaleTest {
     private static final int PARTITIONS = 2000;
 
     private final Path data = TestCluster.HOME.resolve("scale");
+    private final OwnCluster cluster = new OwnCluster(data);
 
     @BeforeEach
     void manyPartitions() throws Exception {
         Browser.required();
-        TestCluster.down();
-        cluster(data, "up", "--heap", "2g").exits(0);
+        cluster.up("--heap", "2g");
         for (int i = 1; i <= TOPICS; i++) {
             String[] args = {"scale" + i, "--partitions", "" + PARTITIONS, "--timeout", "5m"};
-            assertEquals(0, TestCluster.run(CreateTopic::run, args).code());
+            assertEquals(0, cluster.run(CreateTopic::run, args).code());
         }
     }
 
@@ -38,7 +39,8 @@ class PageScaleTest {
 
     @Test
     void dashboardShowsTheCluster() throws Exception {
-        TestCluster.Child child = TestCluster.child(Dashboard.class, "--port", "0", "--data-dir", data.toString());
+        String[] args = cluster.withAddress("--port", "0", "--data-dir", data.toString());
+        TestCluster.Child child = TestCluster.child(Dashboard.class, args);
         try (Browser browser = new Browser()) {
             TestCluster.await("its address", () -> child.text().contains("The dashboard is running."));
             String address = child.text().lines().findFirst().orElseThrow();

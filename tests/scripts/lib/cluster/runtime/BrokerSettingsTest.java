@@ -8,25 +8,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import support.OwnCluster;
 import support.TestCluster;
 
 @Tag("faults")
 class BrokerSettingsTest {
     @Test
+    @Order(1) // The other tests start the shared cluster, which would use CPU time beside this one.
     void listsBatchedReplicationButNeitherAddressesNorRepeatedDefaults(@TempDir Path directory) throws Exception {
         Path data = directory.resolve("cluster");
-        TestCluster.down();
+        OwnCluster cluster = new OwnCluster(data);
 
         try {
-            TestCluster.Run start = TestCluster.cluster(
-                            data, "up", "--batch-replication", "--broker-property", "num.partitions=5")
-                    .exits(Cli.OK);
+            TestCluster.Run start = cluster.up("--batch-replication", "--broker-property", "num.partitions=5");
             assertFalse(start.err().contains("batched"), start.err());
-            try (Admin admin = TestCluster.admin()) {
+            try (Admin admin = cluster.admin()) {
                 Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
 
                 assertEquals("1048576", settings.get("replica.fetch.min.bytes"), settings.toString());

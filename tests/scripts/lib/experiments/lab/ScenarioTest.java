@@ -38,13 +38,14 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
+import support.AvoidsDefaultPorts;
 import support.Repository;
 import support.TestCluster;
 
 /** Tests scenarios of lab: how they are parsed, what is refused, and a few real runs. */
 @Order(91)
 class ScenarioTest {
-    private final Path data = TestCluster.HOME.resolve("lab"),
+    private final Path data = TestCluster.HOME.resolve("scenarios"),
             out = TestCluster.HOME.resolve("scenario" + System.nanoTime());
 
     private static final Messages EN = LabRun.messages("en");
@@ -430,7 +431,6 @@ class ScenarioTest {
 
     /** The first one starts the cluster, and the others find it running. */
     private TestCluster.Run runLab(String scenario, String... more) throws Exception {
-        if (TestCluster.processesOf(data).isEmpty()) TestCluster.down();
         return TestCluster.run(
                 Lab::run,
                 TestCluster.with(
@@ -466,7 +466,7 @@ class ScenarioTest {
 
     @AfterAll
     static void down() {
-        Path data = TestCluster.HOME.resolve("lab");
+        Path data = TestCluster.HOME.resolve("scenarios");
         if (!TestCluster.processesOf(data).isEmpty())
             assertEquals(0, TestCluster.cluster(data, "down").code());
     }
@@ -483,6 +483,7 @@ class ScenarioTest {
     @Tag("soak") // Repeats the same checks for three more scenarios.
     @ParameterizedTest
     @ValueSource(strings = {"flapping", "pause-leader", "lost-majority"})
+    @AvoidsDefaultPorts
     void othersThatAreBuiltIn(String scenario) throws Exception {
         pass(scenario);
     }
@@ -506,6 +507,7 @@ class ScenarioTest {
     @Tag("lab")
     @Tag("nightly")
     @Test
+    @AvoidsDefaultPorts
     void aFileIsDoneAndWhatItLeavesBrokenIsMended() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("mine.txt"), """
             title A scenario of my own
@@ -546,6 +548,7 @@ class ScenarioTest {
     @Tag("lab")
     @Tag("nightly")
     @Test
+    @AvoidsDefaultPorts
     void recordsAreCheckedAfterAStepFails() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("failing.txt"), "kill 2\nkill 2\nkill 3\n");
 

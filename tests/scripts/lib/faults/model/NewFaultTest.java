@@ -14,11 +14,13 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
+import support.AvoidsDefaultPorts;
 import support.FinishedLab;
 import support.TestCluster;
 
 /** Shows that one class and its messages are enough to add a fault. */
 @Tag("lab")
+@AvoidsDefaultPorts
 class NewFaultTest {
     private static final String SCENARIO = """
         hang follower:critical_data-0 as victim
@@ -32,7 +34,6 @@ class NewFaultTest {
     @Test
     @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
     void aNewFaultAppearsInEveryViewOfTheRun() throws Exception {
-        TestCluster.down();
         Path scenario = Files.writeString(TestCluster.HOME.resolve("hang.txt"), SCENARIO);
 
         try (AutoCloseable registration = FaultCatalog.add(new HangFault())) {
@@ -71,7 +72,6 @@ class NewFaultTest {
     @Test
     @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
     void aNodeWhoseProcessANewFaultEndsIsStartedAgain() throws Exception {
-        TestCluster.down();
         Path scenario = Files.writeString(TestCluster.HOME.resolve("vanish.txt"), """
             vanish follower:critical_data-0 as victim
             await out-of-isr

@@ -1,0 +1,85 @@
+package support;
+
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import scripts.WatchIsr;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * An embedded cluster that belongs to one test class, which must also stop it. It never uses the default ports, so it
+ * doesn't matter whether the shared cluster is running.
+ */
+public final class OwnCluster {
+    /** This leaves room below the default ports for the clusters whose ports the product chooses. */
+    private static final int HIGHEST_PORT_BASE = 20_192;
+
+    private static final int LOWEST_PORT_BASE = 10_192;
+    private static final int PORTS_PER_NODE = 100;
+    private static final int PORTS_PER_CLUSTER = 20 * PORTS_PER_NODE;
+
+    /** The listeners of a node, its links and the cluster's reservations use only the first ports of its range. */
+    private static final int USED_PORTS_PER_NODE = 13;
+
+    private final Path dataDir;
+    private final int portBase;
+
+    /** Chooses the ports, but starts nothing. */
+    public OwnCluster(Path dataDir) {
+        TestRun.needs("cluster");
+        this.dataDir = dataDir;
+        portBase = findFreePortBase();
+    }
+
+    public static int findFreePortBase() {
+        return IntStream.iterate(HIGHEST_PORT_BASE, base -> base >= LOWEST_PORT_BASE, base -> base - PORTS_PER_CLUSTER)
+                .filter(OwnCluster::arePortsFree)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("There are no free ports for a cluster."));
+    }
+
+    private static boolean arePortsFree(int base) {
+        return IntStream.range(0, PORTS_PER_CLUSTER)
+                .filter(offset -> offset % PORTS_PER_NODE < USED_PORTS_PER_NODE)
+                .allMatch(offset -> TestCluster.isFree(base + offset));
+    }
+
+    /** Runs {@code cluster up}, and fails unless that succeeds. */
+    public TestCluster.Run up(String... options) {
+        String[] command = {"up", "--port-base=" + portBase};
+        return TestCluster.cluster(dataDir, TestCluster.with(command, options)).exits(Cli.OK);
+    }
+
+    public int clientPort(int nodeId) {
+        return portBase + PORTS_PER_NODE * (nodeId - 1);
+    }
+
+    public int controllerPort(int nodeId) {
+        return clientPort(nodeId) + 1;
+    }
+
+    /** Returns the addresses of the brokers. Call this only after {@link #up}. */
+    public String bootstrap() {
+        return new LocalCluster(dataDir).shape().bootstrap();
+    }
+
+    /** Adds the option that connects a script to this cluster. */
+    public String[] withAddress(String... args) {
+        return TestCluster.with(args, "-b", bootstrap());
+    }
+
+    /** Runs a script in this JVM, and connects it to this cluster. */
+    public TestCluster.Run run(TestCluster.Script script, String... args) {
+        return TestCluster.run(script, withAddress(args));
+    }
+
+    public Admin admin() {
+        return TestCluster.admin(bootstrap());
+    }
+
+    public void awaitInSync() throws Exception {
+        TestCluster.awaitSnapshot(bootstrap(), Set.of(), WatchIsr.Until.IN_SYNC);
+    }
+}

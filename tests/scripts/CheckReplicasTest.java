@@ -31,6 +31,12 @@ class CheckReplicasTest {
         String load = "--topic " + TOPIC + " --num-records 2000 --record-size 100 --throughput -1 --command-property"
                 + " batch.size=300 acks=all";
         TestCluster.run(PerfTest::run, load.split(" ")).exits(0);
+
+        // The check of all topics must also find transaction markers and a compacted topic, the transaction log.
+        TestCluster.createTopic("same-transactions", "--partitions", "1", "--if-not-exists");
+        String transactions = "--topic same-transactions --num-records 10 --record-size 100 --throughput -1"
+                + " --transactional-id same --transaction-duration-ms 20";
+        TestCluster.run(PerfTest::run, transactions.split(" ")).exits(0);
         TestCluster.awaitInSync();
     }
 
@@ -78,11 +84,9 @@ class CheckReplicasTest {
         Map<String, Object> verdict = check(0).events().get(0);
         assertEquals(
                 List.of("pass", 48, 48), List.of(verdict.get("verdict"), verdict.get("replicas"), verdict.get("same")));
-        // All topics, compacted ones and transactions included; other tests have damaged some on purpose.
+        // Without --topic, the check also reads the internal topics and those of other tests.
         TestCluster.Run all = TestCluster.run(CheckReplicas::run, "--data-dir", TestCluster.DATA, "--json");
-        for (Map<String, Object> found : TestCluster.ofType(all.events(), "replica-difference")) {
-            assertTrue(found.get("partition").toString().matches("flipped-\\d+"), found.toString());
-        }
+        assertEquals(List.of(), TestCluster.ofType(all.events(), "replica-difference"));
     }
 
     @Test

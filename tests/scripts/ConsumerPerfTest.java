@@ -230,10 +230,15 @@ class ConsumerPerfTest {
         for (int id : NodeSpec.IDS) {
             flipABit(Path.of(TestCluster.DATA, NodeSpec.name(id), "data/flipped-0/00000000000000000000.log"));
         }
-        TestCluster.Run run = ours(B + "--topic flipped --num-records 1000").exits(13);
-        assertTrue(run.err().startsWith("A record is corrupt: "), run.err());
-        TestCluster.Run unchecked = ours(B + "--topic flipped --num-records 1000 --command-property check.crcs=false");
-        assertEquals(0, unchecked.code(), unchecked.toString());
+        try {
+            TestCluster.Run run = ours(B + "--topic flipped --num-records 1000").exits(13);
+            assertTrue(run.err().startsWith("A record is corrupt: "), run.err());
+            TestCluster.Run unchecked = ours(B + "--topic flipped --num-records 1000 --command-property check.crcs=false");
+            assertEquals(0, unchecked.code(), unchecked.toString());
+        } finally {
+            // A node that recovers this log after a kill couldn't replicate the corrupt batch again.
+            TestCluster.deleteTopics(List.of("flipped"));
+        }
     }
 
     private static void flipABit(Path log) throws IOException {

@@ -31,6 +31,7 @@ class CreateTopicsTest {
         List<Object> created =
                 run.events().stream().map(event -> event.get("topic")).toList();
         assertEquals(names.stream().filter(name -> !name.equals("many-20")).toList(), created);
+        TestCluster.deleteTopics(names);
     }
 
     @Test

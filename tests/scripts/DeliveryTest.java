@@ -377,15 +377,16 @@ class DeliveryTest extends DeliveryFixture {
     }
 
     private void killChecks(int... moments) throws Exception {
+        Set<String> groupsBefore = TestCluster.groups();
         producer("--producers", "2", "--rate", "20000", "--count", "40000").produce();
         for (int ms : moments) {
             TestCluster.Child child = TestCluster.child(CheckDelivery.class, ledger.toString());
             child.process().waitFor(ms, TimeUnit.MILLISECONDS);
             child.process().destroyForcibly().waitFor();
         }
-        try (Admin admin = TestCluster.admin()) {
-            assertEquals(List.of(), List.copyOf(admin.listGroups().all().get()), "no group is left");
-        }
+        Set<String> newGroups = TestCluster.groups();
+        newGroups.removeAll(groupsBefore);
+        assertEquals(Set.of(), newGroups, "no group is left");
         assertEquals(40_000, check(0).get("acknowledged"));
     }
 
@@ -474,7 +475,6 @@ class DeliveryTest extends DeliveryFixture {
 
     /** What was acknowledged is not in the topic of that name: somebody deleted it, and nothing is lost. */
     @Test
-    @Order(18) // its group stays
     void aTopicThatWasMadeAgainIsNotWhatTheLedgersAreOf() throws Exception {
         String topic = "made-again";
         TestCluster.createTopic(topic, "--partitions", "1");

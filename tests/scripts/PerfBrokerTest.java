@@ -241,6 +241,7 @@ class PerfBrokerTest {
                     err.toString());
         } finally {
             signal("CONT", pid);
+            TestCluster.deleteTopics(List.of("above"));
         }
         TestCluster.awaitInSync();
     }

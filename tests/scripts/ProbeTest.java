@@ -202,6 +202,7 @@ class ProbeTest {
     /** Gives a healthy cluster the topic, and what a probe leaves. */
     static void probeAll() throws Exception {
         TestCluster.healthy();
+        deleteGroups();
         // coordinatedBy needs every broker to coordinate some groups, even if an earlier test restarted it.
         try (Admin admin = TestCluster.admin()) {
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
@@ -214,6 +215,24 @@ class ProbeTest {
         TestCluster.await(
                 "the id of the real transaction",
                 () -> State.now().transactionalIds.equals(Set.of(Probe.MARK)));
+    }
+
+    /** Deletes the consumer groups of other tests, so that any later group must come from a probe. */
+    private static void deleteGroups() throws Exception {
+        try (Admin admin = TestCluster.admin()) {
+            TestCluster.await("the deletion of all groups", () -> {
+                Set<String> groups = TestCluster.groups();
+                for (String group : groups) {
+                    try {
+                        admin.deleteConsumerGroups(List.of(group)).all().get();
+                    } catch (ExecutionException stillHasMembers) {
+                        // A killed consumer would remain a member until its session expires.
+                        admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions());
+                    }
+                }
+                return groups.isEmpty();
+            });
+        }
     }
 
     /** The records of a named topic stay, and can be told. */

@@ -46,14 +46,6 @@ class SigkillTest {
         }
     }
 
-    private static Set<String> groups() throws Exception {
-        try (Admin admin = TestCluster.admin()) {
-            return admin.listGroups().all().get().stream()
-                    .map(GroupListing::groupId)
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
-    }
-
     /**
      * Waits until the script has a connection to a node; before that there is nothing to interrupt. Where connections
      * cannot be seen, waits for its first output.
@@ -305,7 +297,8 @@ class SigkillTest {
     private static void killOnlookers(int... moments) throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("killed", "--if-not-exists");
-        Set<String> topics = names(""), groups = groups(); // a killed lab may have left a probe's group
+        Set<String> topics = names("");
+        Set<String> groups = TestCluster.groups(); // a killed lab may have left a probe's group
         String[] reach = {"-b", Cli.Common.LAB_NODES};
         Map<Class<?>, List<String>> scripts = new LinkedHashMap<>();
         scripts.put(WatchIsr.class, List.of());
@@ -350,7 +343,7 @@ class SigkillTest {
                 child.process().destroyForcibly().waitFor();
             }
         assertEquals(topics, names(""));
-        assertEquals(groups, groups());
+        assertEquals(groups, TestCluster.groups());
         assertEquals(0, cluster(TestCluster.DATA, "status").code());
         String load = "--topic killed --num-records 1000 --throughput -1 --record-size 100 --e2e -b ";
         TestCluster.run(PerfTest::run, (load + Cli.Common.LAB_NODES).split(" ")).exits(0);

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.*;
+import scripts.lib.cluster.embedded.NodeSpec;
 import support.TestCluster;
 
 /** Tests create-topic and watch-isr, and what scripts print while the quorum is lost. */
@@ -19,8 +20,16 @@ class WatchTest {
     private static final Path EVENTS = TestCluster.HOME.resolve("watch.jsonl");
 
     @BeforeAll
-    static void healthy() throws Exception {
+    static void startWithoutTheDefaultTopic() throws Exception {
         TestCluster.healthy();
+        try (Admin admin = TestCluster.admin()) {
+            if (admin.listTopics().names().get().contains("test_topic")) {
+                TestCluster.deleteTopics(List.of("test_topic"));
+                TestCluster.await("every node to delete the topic", () -> NodeSpec.IDS.stream()
+                        .map(id -> Path.of(TestCluster.DATA, NodeSpec.name(id), "data", "test_topic-0"))
+                        .noneMatch(Files::exists));
+            }
+        }
     }
 
     @Test

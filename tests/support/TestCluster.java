@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.function.Executable;
@@ -375,6 +376,15 @@ public class TestCluster {
     public static void deleteTopics(List<String> topics) throws Exception {
         try (Admin admin = admin()) {
             admin.deleteTopics(topics).all().get();
+        }
+    }
+
+    /** Returns the IDs of the groups of every type. */
+    public static Set<String> groups() throws Exception {
+        try (Admin admin = admin()) {
+            return admin.listGroups().all().get().stream()
+                    .map(GroupListing::groupId)
+                    .collect(Collectors.toCollection(TreeSet::new));
         }
     }
 

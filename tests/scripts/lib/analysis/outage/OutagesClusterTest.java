@@ -345,7 +345,6 @@ class OutagesClusterTest {
         producer.stop();
         producing.get(60, TimeUnit.SECONDS);
         assertEquals(130, member.interrupt(), member.text());
-        deleteGroup(group);
 
         GroupOutage cost = outage.consumers().get(0);
         assertEquals(cost.worst().ms(), cost.worst().phases().sum(), 50, cost.toString());
@@ -358,23 +357,6 @@ class OutagesClusterTest {
         assertTrue(
                 logged.stream().anyMatch(at -> Math.abs(ms(at, committed)) < TIMESTAMP_TOLERANCE_MS),
                 "the client's log shows that commits resumed at " + logged + ": " + cost);
-    }
-
-    /** ProbeTest and QuorumLossTest share this cluster, and expect it to have no groups. */
-    private static void deleteGroup(String group) throws Exception {
-        try (var admin = TestCluster.admin()) {
-            TestCluster.await("the deletion of group " + group, () -> {
-                // The request fails while the group still has a member.
-                admin.deleteConsumerGroups(List.of(group))
-                        .all()
-                        .toCompletionStage()
-                        .exceptionally(e -> null)
-                        .toCompletableFuture()
-                        .get();
-                return admin.listGroups().all().get().stream()
-                        .noneMatch(listing -> listing.groupId().equals(group));
-            });
-        }
     }
 
     /** Has the client of a child process log its commits. */

@@ -16,10 +16,11 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 import support.TestCluster;
+import support.TestOrder;
 
 /** cluster: up, down, status, logs. Runs after the others, because its second half needs the shared cluster's ports. */
-@Order(80)
 @Tag("lab")
+@Order(TestOrder.STOPS_SHARED_CLUSTER)
 class ClusterTest {
     private static Set<Integer> registered() throws Exception {
         try (Admin admin = TestCluster.admin()) {

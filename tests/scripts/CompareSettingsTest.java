@@ -14,7 +14,6 @@ import support.TestCluster;
 import toolkit.EventSchema;
 
 /** Checks compare-settings with computed loads. */
-@Order(13)
 @Tag("slow")
 class CompareSettingsTest {
     private static final String[] LOAD = {"--topic", "t", "--record-size", "10"};

@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,6 @@ import toolkit.ContractTest;
  * Checks what a shell offers after Tab: in bash by calling the completion function, and by the key itself in bash and
  * zsh.
  */
-@Order(52)
 @Tag("processes")
 class CompletionTest {
     private static Path script;

@@ -22,14 +22,12 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 import support.TestEngine;
+import support.TestOrder;
 
-/**
- * Checks the unmodified compose file on a Docker engine: its settings, and the cluster that Kafka clients see. Runs
- * after the tests on the embedded cluster.
- */
+/** Checks the unmodified compose file on a Docker engine: its settings, and the cluster that Kafka clients see. */
 @Tag("docker")
-@Order(97)
 @Tag("nightly")
+@Order(TestOrder.STARTS_SHARED_CLUSTER)
 class ComposeTest {
     private static final List<String> NODES = List.of("kafka01", "kafka02", "kafka03");
     /** Settings that depend only on where the nodes run. */

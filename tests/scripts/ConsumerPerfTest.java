@@ -24,7 +24,6 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +33,6 @@ import support.ApacheTool;
 import support.TestCluster;
 
 /** Runs consumer-perf and Apache's own tool on the same topic, and plants what Apache's does not see. */
-@Order(73)
 @Tag("records")
 class ConsumerPerfTest {
     private static final int RECORDS = 3000;

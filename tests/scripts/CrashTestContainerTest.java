@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +28,11 @@ import support.SampleApp;
 import support.Terminal;
 import support.TestCluster;
 import support.TestEngine;
+import support.TestOrder;
 
 /** Runs crash-test on containers, in a bridge network and with images that this class creates. */
 @Tag("docker")
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class CrashTestContainerTest {
     private static final String NAME =
             "kraft-lab-test-" + ProcessHandle.current().pid();

@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Tests the creation of several topics with one create-topic command. */
-@Order(61)
 @Tag("records")
 class CreateTopicsTest {
     @Test

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.embedded.KafkaJvm;
 import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
+import support.TestOrder;
 import support.TestRun;
 
 /**
@@ -39,8 +40,8 @@ import support.TestRun;
  * broker (101).
  */
 @Tag("records")
-@Order(41)
 @Tag("nightly")
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class DedicatedFaultsTest {
     private static Path temp;
     private static String bootstrap, quorum, start, kill;

@@ -15,7 +15,6 @@ import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Runs check-delivery on real topics: each planted anomaly is found, and no other. */
-@Order(59)
 @Tag("records")
 class DeliveryAnomaliesTest extends DeliveryFixture {
     @Tag("nightly")

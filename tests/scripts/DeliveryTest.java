@@ -21,7 +21,6 @@ import support.Terminal;
 import support.TestCluster;
 
 /** Runs resilient-producer and check-delivery through real faults, and kills them: a correct run passes. */
-@Order(60)
 @Tag("records")
 class DeliveryTest extends DeliveryFixture {
     @Test

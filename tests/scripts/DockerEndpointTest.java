@@ -20,7 +20,6 @@ import support.ChildArchive;
 import support.TestCluster;
 
 /** Checks, without an engine, which Docker endpoint kill-node uses and how it reports one it cannot reach. */
-@Order(30)
 @Tag("processes")
 @Tag("slow")
 class DockerEndpointTest {

@@ -21,7 +21,6 @@ import support.TestEngine;
 
 /** Runs kill-node and start-node on containers: each mode has its effect as Kafka and as the engine report it. */
 @Tag("docker")
-@Order(98)
 @Tag("nightly")
 class DockerFaultsTest {
     private static final Duration ENGINE_CLOCK_SKEW = Duration.ofMillis(500);

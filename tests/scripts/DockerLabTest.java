@@ -11,6 +11,7 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 import support.TestEngine;
+import support.TestOrder;
 import toolkit.NotebookTest;
 
 /**
@@ -18,7 +19,7 @@ import toolkit.NotebookTest;
  * after docs/guides/tutorial.md.
  */
 @Tag("docker")
-@Order(99)
+@Order(TestOrder.STOPS_SHARED_CLUSTER)
 class DockerLabTest {
     @TempDir
     Path folder;

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
@@ -20,6 +21,7 @@ import scripts.lib.faults.wire.WireFaultParser;
 import support.AvoidsDefaultPorts;
 import support.FinishedLab;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Injects every wire fault, link fault and fault of a group member, and a slow node, in one lab. The built-in clients
@@ -27,6 +29,7 @@ import support.TestCluster;
  */
 @Tag("lab")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class EveryFaultTest {
     private static final List<String> WIRE_FAULTS = List.of(
             "delay produce by 200ms once",

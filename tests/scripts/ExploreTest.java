@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,10 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.AvoidsDefaultPorts;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Runs {@code lab --explore} on a real cluster. */
 @Tag("faults")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class ExploreTest {
     /** The first schedule of this seed isolates a node for long enough to fence it. */
     private static final String ISOLATING_SEED = "15";

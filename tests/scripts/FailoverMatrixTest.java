@@ -14,7 +14,6 @@ import support.TestCluster;
 import toolkit.ScreenTest;
 
 /** Checks which cells failover-matrix runs, and, on a real cluster, its runs, how they resume, and Ctrl-C. */
-@Order(62)
 @Tag("records")
 class FailoverMatrixTest {
     @TempDir

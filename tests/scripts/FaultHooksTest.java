@@ -11,7 +11,6 @@ import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Runs kill-node and start-node with commands as hooks, through failures, timeouts and Ctrl-C. */
-@Order(40)
 @Tag("faults")
 class FaultHooksTest {
     @BeforeAll

@@ -21,7 +21,6 @@ import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Runs find-controller, kill-node and start-node on real nodes, with real signals. */
-@Order(40)
 @Tag("faults")
 class FaultsTest {
     @BeforeEach

@@ -17,7 +17,6 @@ import support.TestCluster;
 import toolkit.EventSchema;
 
 /** Checks find-max-rate with computed loads, and with a perf that has a mock producer. */
-@Order(13)
 @Tag("slow")
 class FindMaxRateTest {
     private static final String[] LOAD = {"--topic", "t", "--record-size", "10"};

@@ -3,14 +3,12 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import support.Terminal;
 import support.TestCluster;
 
 /** Tests what kill-node and start-node show on a terminal with 80 columns. */
-@Order(41)
 @Tag("faults")
 @Tag("nightly")
 class KillNodeScreenTest {

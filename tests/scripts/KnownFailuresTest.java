@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,10 +22,12 @@ import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
 import support.AvoidsDefaultPorts;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Runs the commands of docs/results/known-failures.md, both where the failure occurs and where it is fixed. */
 @Tag("lab")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class KnownFailuresTest {
     @TempDir
     Path directory;

@@ -12,7 +12,6 @@ import support.TestCluster;
 
 /** Runs lab on a cluster that was already up: lab leaves it up, with every node restored. */
 @Tag("faults")
-@Order(68)
 class LabFoundTest {
     private final Path out = TestCluster.HOME.resolve("found" + System.nanoTime());
 

@@ -23,12 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.AvoidsDefaultPorts;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Solves each kind of mystery on a real cluster, using only the commands that are available to a student. */
-@Order(91)
 @Tag("lab")
 @Tag("nightly")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class LabMysteryRunTest {
     private final Path dataDir = TestCluster.HOME.resolve("mystery");
     private final StringWriter labOutput = new StringWriter();

@@ -19,6 +19,7 @@ import support.AvoidsDefaultPorts;
 import support.OddCluster;
 import support.OwnCluster;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Runs lab after lab in one home, some of them ended by Ctrl-C or SIGKILL at a random moment, beside what belongs to
@@ -27,6 +28,7 @@ import support.TestCluster;
 @Tag("soak") // Runs twenty labs in a row.
 @Tag("lab")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class LabNeighboursTest {
     private static final Set<Integer> CTRL_C = Set.of(3, 7, 12, 16);
     private static final Set<Integer> SIGKILL = Set.of(5, 14);

@@ -25,7 +25,6 @@ import support.ThirdPartyClients;
 
 /** Runs the lab with user programs. Most tests use resilient-producer or resilient-consumer as that program. */
 @Tag("faults")
-@Order(69)
 class LabProgramTest {
     /** The timeout command exits with this code after it has stopped its child. */
     private static final int TIMEOUT_EXIT_CODE = 124;

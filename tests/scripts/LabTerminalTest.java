@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,6 @@ import support.TestCluster;
  * Checks in a real terminal that the lab shows the headline of each state in the language of the run, and that the
  * terminal never has to wrap a line.
  */
-@Order(97)
 class LabTerminalTest {
     /** The English headline of a state, and the message key that provides its Russian translation. */
     private record Headline(String english, String messageKey) {

@@ -19,11 +19,12 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import support.AvoidsDefaultPorts;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Interrupts and repeats the lab. */
-@Order(90)
 @Tag("lab")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 public class LabTest {
     private final Path data = TestCluster.HOME.resolve("lab"), out = TestCluster.HOME.resolve("run");
     private final String[] args = {

@@ -19,7 +19,6 @@ import support.TestCluster;
  * Tests what the scripts compute without a cluster: outcomes of sends, gaps between acknowledgements, percentiles and
  * durations.
  */
-@Order(11)
 class MeasureTest {
     private static void outcome(ResilientProducer.Outcome wanted, Throwable error, ResilientProducer.Moment moment) {
         assertEquals(wanted, ResilientProducer.Outcome.of(-1, error, moment), () -> error + " " + moment);

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import support.TestCluster;
 
 /** Tests merge-latency with logs whose histograms are known. */
-@Order(13)
 class MergeLatencyTest {
     private static final long START_MS = 1_700_000_000_000L;
 

@@ -21,7 +21,6 @@ import support.KnownProducer;
 import support.TestCluster;
 
 /** Tests perf on a real broker that is paused, reads back what perf wrote, and loses some of it. */
-@Order(71)
 @Tag("records")
 class PerfBrokerTest {
     private static final int PAUSE_MS = 3_000;

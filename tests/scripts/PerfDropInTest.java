@@ -15,7 +15,6 @@ import support.TestCluster;
  * Runs the same command lines with Apache's own tool and with perf: both succeed or both fail, and stdout has the same
  * lines except for the numbers.
  */
-@Order(72)
 @Tag("records")
 class PerfDropInTest {
     private static final String PLAIN = "--topic dropin --num-records 20 --throughput -1 --record-size 10 ",

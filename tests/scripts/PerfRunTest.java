@@ -17,7 +17,6 @@ import support.TestCluster;
  * Tests perf on a real topic: it takes Apache's command line, prints Apache's lines, and its figures agree with the
  * topic.
  */
-@Order(70)
 @Tag("records")
 class PerfRunTest {
     /** Apache's summary, and the lines before it. */

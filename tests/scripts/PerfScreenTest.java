@@ -3,14 +3,12 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import support.Terminal;
 import support.TestCluster;
 
 /** Tests what perf shows on a terminal with 80 columns. */
-@Order(42)
 @Tag("faults")
 class PerfScreenTest {
     private static final String TOPIC = "perf-screen";

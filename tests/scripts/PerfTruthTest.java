@@ -19,7 +19,6 @@ import support.KnownProducer;
 import support.TestCluster;
 
 /** Tests that perf measures the truth, against a producer of known delays, and that the load is the one asked for. */
-@Order(71)
 @Tag("slow")
 class PerfTruthTest {
     private static PerfTest.Summary measure(KnownProducer stub, String line) throws Exception {

@@ -24,7 +24,6 @@ import support.TestCluster;
  * Tests what perf concludes from its measurements, against clients of known behaviour: exit codes, objectives, records
  * that were read back or read twice.
  */
-@Order(14)
 @Tag("slow")
 public class PerfVerdictTest {
     private static final TopicPartition P = new TopicPartition("t", 0);

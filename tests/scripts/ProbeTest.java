@@ -31,7 +31,6 @@ import support.TestCluster;
 import toolkit.EventSchema;
 
 /** Tests probe on real nodes, healthy and with a node killed; nothing of it is left, also of what hung. */
-@Order(55)
 @Tag("faults")
 class ProbeTest {
     static final String TOPIC = "probed";

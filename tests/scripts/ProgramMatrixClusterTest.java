@@ -20,12 +20,13 @@ import support.AvoidsDefaultPorts;
 import support.Golden;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Runs {@code failover-matrix --programs} with real clients on a temporary cluster. */
-@Order(62)
 @Tag("records")
 @Tag("nightly")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class ProgramMatrixClusterTest {
     private static final int BATCH_SIZE = 50;
 

@@ -11,7 +11,6 @@ import scripts.lib.cluster.probe.ProbeAnswer;
 import support.TestCluster;
 
 /** One loss of the quorum, and what scripts print of it: while two of three nodes are dead, and when they are back. */
-@Order(56)
 @Tag("faults")
 class QuorumLossTest {
     private static final Path EVENTS = TestCluster.HOME.resolve("quorum-loss.jsonl");

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,6 @@ import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Runs typical Python clients against a cluster, and compares the records that they report with the log. */
-@Order(63)
 @Tag("records")
 class ReportedRecordsClusterTest {
     private static final String TOPIC = "said";

@@ -19,7 +19,6 @@ import support.TestCluster;
  * Kills our own scripts with SIGKILL at any moment: the cluster stays usable, and the next command reports what it
  * found. DeliveryTest does so with the producer and the check.
  */
-@Order(85)
 @Tag("shell")
 class SigkillTest {
     private static final Path FOLDER = TestCluster.HOME.resolve("sigkill");

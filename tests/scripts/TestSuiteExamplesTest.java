@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,11 +18,13 @@ import support.AvoidsDefaultPorts;
 import support.Examples;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Runs the JUnit and pytest examples in examples/test-suites. */
 @Tag("shell")
 @Tag("nightly")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class TestSuiteExamplesTest {
     private static final String PYTEST_FILE = "examples/test-suites/test_broker_failure.py";
 

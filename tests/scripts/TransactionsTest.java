@@ -20,7 +20,6 @@ import support.TestCluster;
  * Tests both checks on a topic that was written in transactions: they judge what a consumer sees that reads committed
  * records.
  */
-@Order(62)
 @Tag("records")
 class TransactionsTest {
     private static final String TOPIC = "transactions";

@@ -19,7 +19,6 @@ import support.TestCluster;
  * Tests the most ordinary real loss: the tail of every replica's log is gone, as after a power failure. It is reported
  * both before and after other records have taken its place.
  */
-@Order(61)
 @Tag("records")
 @Tag("nightly")
 class TruncatedTailTest {

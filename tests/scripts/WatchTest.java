@@ -14,7 +14,6 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import support.TestCluster;
 
 /** Tests create-topic and watch-isr, and what scripts print while the quorum is lost. */
-@Order(50)
 @Tag("faults")
 class WatchTest {
     private static final Path EVENTS = TestCluster.HOME.resolve("watch.jsonl");

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,6 @@ import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy and resilient-producer record the same acknowledgements, even if nodes are killed. */
-@Order(71)
 @Tag("records")
 class WitnessAgreementTest {
     private static final String TOPIC = "agreed";

@@ -26,7 +26,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests that producers work unchanged through the witness proxy, and that their acknowledged records are checked. */
-@Order(62)
 @Tag("records")
 class WitnessTest {
     private static final String TOPIC = "witnessed";

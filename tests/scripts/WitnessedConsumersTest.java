@@ -15,7 +15,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,6 @@ import support.TestCluster;
 import support.ThirdPartyClients;
 
 /** Tests that the witness proxy finds exactly the records that unmodified consumers in other languages skip. */
-@Order(63)
 @Tag("records")
 class WitnessedConsumersTest {
     private static final int RECORDS = 300;

@@ -23,7 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +41,6 @@ import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy finds skipped records, and reports no false positives, when a group is disrupted. */
-@Order(63)
 @Tag("records")
 class WitnessedGroupsTest {
     @TempDir

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.Lab;
 
 /** Tests that no difference from a golden file is missed, and compares a lab that no other test runs. */
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class GoldenTest {
     private static List<String> differences(String golden, String seen) throws Exception {
         return Golden.of(golden.replace('\'', '"')).differences(Golden.of(seen.replace('\'', '"')));

@@ -16,15 +16,16 @@ import scripts.Cluster;
 import support.AvoidsDefaultPorts;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 import toolkit.CommandTable.Row;
 
 /**
  * Runs each alias as its user does: as a process of its own, with a class path that holds only what the script lists,
  * for the shortest thing that it exists for. The cluster is a single node, which the first of them starts.
  */
-@Order(90)
 @Tag("shell")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class AliasTest {
     /** What starts this test, and what SourceFormTest runs through JBang. */
     private static final Set<String> RUN_ELSEWHERE = Set.of("test", "format");

@@ -3,7 +3,6 @@ package toolkit;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,7 +10,6 @@ import support.Repository;
 import support.TestCluster;
 
 /** Exports the lab as a single JAR, and starts that JAR as it is. */
-@Order(91)
 @Tag("shell")
 @Tag("nightly")
 class FatJarTest {

@@ -24,11 +24,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Runs the English notebooks in a new kernel with a small load, and checks that translations share their code. */
-@Order(96)
 @Tag("shell")
 @Tag("nightly")
+@Order(TestOrder.STOPS_SHARED_CLUSTER)
 class JupyterTest {
     private static final String ENGLISH = "examples/lab.ipynb";
     private static final String RUSSIAN = "examples/lab-ru.ipynb";

@@ -21,7 +21,6 @@ import scripts.lib.core.cli.Jvm;
 import support.Repository;
 
 /** Proves that compared commands run with the same JVM options, and that no JVM warns about native code. */
-@Order(12)
 @Tag("slow")
 class JvmOptionsTest {
     private static final String NATIVE = "--enable-native-access=ALL-UNNAMED";

@@ -20,11 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.ProcessGroup;
 import support.TestKubernetes;
+import support.TestOrder;
 
 /** Checks that {@code tests/kubernetes} leaves the machine as it was. It runs before the shared cluster starts. */
 @Tag("kubernetes")
-@Order(1)
 @Tag("weekly")
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class KubernetesCleanupTest {
     /** A kubelet normally changes these settings for the whole machine. */
     private static final List<String> KERNEL_SETTINGS =

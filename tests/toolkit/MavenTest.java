@@ -25,12 +25,13 @@ import support.MavenBuild;
 import support.Postgres;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 import support.TestRun;
 
 /** Runs {@code mvn package} with one class of unit tests, and then uses the release outside the checkout. */
-@Order(92)
 @Tag("shell")
 @Tag("nightly")
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class MavenTest {
     private static final int MAX_REQUESTS = 5;
 

@@ -15,14 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.Cluster;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Follows docs/guides/tutorial.md by hand: runs all its commands in order in one bash, which stops at the first
  * failure.
  */
-@Order(95)
 @Tag("shell")
 @Tag("nightly")
+@Order(TestOrder.STOPS_SHARED_CLUSTER)
 public class NotebookTest {
     private static final List<String> PRINTED = List.of(
             "Up in ",

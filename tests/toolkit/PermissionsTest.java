@@ -36,13 +36,14 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.OddCluster;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Tests the scripts on one node with listeners of every kind: what cannot be reached is exit 10 with the reason, and
  * what is not permitted names the permission.
  */
 @Tag("records")
-@Order(43)
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class PermissionsTest {
     @TempDir
     static Path temp;

@@ -13,7 +13,6 @@ import support.Repository;
 import support.TestCluster;
 
 /** Runs the pipelines of docs/reference/cli.md through bash and the launcher, from a folder outside the repository. */
-@Order(75)
 @Tag("screen")
 class PipelineTest {
     @BeforeAll

@@ -23,14 +23,15 @@ import support.ProcessGroup;
 import support.Repository;
 import support.Terminal;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Runs the README's blocks as a new user would, with empty directories for JBang, the launcher and kraft-lab. The lane
  * has no network, so Maven's local repository stands in for the downloads.
  */
-@Order(93)
 @Tag("shell")
 @Tag("nightly")
+@Order(TestOrder.STOPS_SHARED_CLUSTER)
 class ReadmeBlocksTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```bash\\R(.*?)^```$");
     private static final Duration BLOCK_TIMEOUT = Duration.ofMinutes(10);

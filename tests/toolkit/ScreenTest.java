@@ -41,12 +41,13 @@ import support.AvoidsDefaultPorts;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
+import support.TestOrder;
 
 /**
  * Tests what scripts draw in a real terminal (tmux): no line wraps at any width or after a resize, and a pipe gets no
  * control character.
  */
-@Order(96)
+@Order(TestOrder.STARTS_SHARED_CLUSTER)
 public class ScreenTest {
     private static final Path LEDGER = TestCluster.HOME.resolve("screen.ledger.jsonl");
     private static final String BAR = "\\[#* *\\] \\d+%  .* left";

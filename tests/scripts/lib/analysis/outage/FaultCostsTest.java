@@ -12,7 +12,6 @@ import scripts.lib.analysis.report.ReportTest;
  * Tests faults that clients do not notice, and that the page says of each fault what outages says, though it does not
  * keep acknowledgements.
  */
-@Order(14)
 class FaultCostsTest extends OutageEvents {
     @TempDir
     Path folder;

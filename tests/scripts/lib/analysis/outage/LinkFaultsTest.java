@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the outage analysis reports cut and slow links as faults, and measures their impact. */
-@Order(14)
 class LinkFaultsTest extends OutageEvents {
     private static final String[] NODE_2_LINKS = {"1->2", "2->1", "2->3", "3->2"};
 

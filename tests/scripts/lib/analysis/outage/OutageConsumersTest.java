@@ -12,7 +12,6 @@ import support.Golden;
 import support.TestCluster;
 
 /** Tests what outages finds that faults cost consumers, with streams whose stalls and rebalances are planted. */
-@Order(14)
 class OutageConsumersTest extends OutageEvents {
     private final Map<Integer, Integer> offsets = new HashMap<>();
 

@@ -9,13 +9,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 
 /** Tests the outage analysis on large event streams, including its memory use. */
-@Order(13)
 @Tag("slow")
 class OutageScaleTest {
     private static final int RECORD_COUNT = 600_000;

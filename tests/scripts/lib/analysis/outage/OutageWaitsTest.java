@@ -7,7 +7,6 @@ import java.util.stream.*;
 import org.junit.jupiter.api.*;
 
 /** Tests which wait belongs to which fault and which to none, and what counts as unavailable. */
-@Order(14)
 class OutageWaitsTest extends OutageEvents {
     // ---- Messages that expire ----
 

@@ -25,7 +25,6 @@ import toolkit.EventSchema;
  * Tests watch-leaders and outages with real SIGKILLs: compares the election with the winner's log, and the sum of the
  * phases with the producer's own clock.
  */
-@Order(55)
 @Tag("faults")
 class OutagesClusterTest {
     private static final int RATE = 50;

@@ -16,7 +16,6 @@ import support.Golden;
 import support.TestCluster;
 
 /** Tests how outages reads streams: in any order, of several runs, damaged or forged ones, and what it prints. */
-@Order(14)
 class OutagesStreamTest extends OutageEvents {
     // ---- Any order, any number of runs ----
 

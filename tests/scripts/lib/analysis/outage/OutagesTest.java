@@ -7,7 +7,6 @@ import java.util.stream.*;
 import org.junit.jupiter.api.*;
 
 /** Tests the phases of outages with streams written by hand; the expected milliseconds are counted by hand as well. */
-@Order(14)
 class OutagesTest extends OutageEvents {
     // ---- Faults and their phases ----
 

@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 
 /** Checks the recovery times of partitions that stall more than once. All expected times count from the fault. */
-@Order(14)
 class RecoveryTest extends OutageEvents {
     /** Kills node 2 at 1000 ms. Both partitions have a leader and a healthy ISR again at 5000 ms. */
     private OutageEvents killNode() {

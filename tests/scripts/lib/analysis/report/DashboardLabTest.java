@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.Dashboard;
@@ -15,7 +14,6 @@ import support.Browser;
 import support.TestCluster;
 
 /** Follows a real cluster through the classic lab in a browser. */
-@Order(55)
 @Tag("screen")
 @Tag("nightly")
 class DashboardLabTest {

@@ -27,7 +27,6 @@ import support.TestCluster;
  * Checks the live page: who may read it, that it follows its files, and that it serves many readers and drops slow
  * ones; in a browser, that it survives a restart of its server.
  */
-@Order(55)
 public class DashboardTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 

@@ -18,7 +18,6 @@ import support.PlantedRun;
 import support.TestCluster;
 
 /** Tests in a browser that a live page says on top only what it can know, and is green only while that is good. */
-@Order(55)
 @Tag("browser")
 class HeadlineTest {
     private static Browser browser;

@@ -17,7 +17,6 @@ import support.TestCluster;
  * Proves that merge-latency and report read latency logs of other tools in their own unit, or ask for it, and that no
  * tag reaches a terminal or a folder unescaped.
  */
-@Order(13)
 class LatencyFileTest {
     /** A log of 1 ms and 2 ms in nanoseconds, as HdrHistogram writes it: Interval_Max is in milliseconds. */
     private static final String NANOSECONDS = """

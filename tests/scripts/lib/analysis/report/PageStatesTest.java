@@ -14,7 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,6 @@ import support.PlantedRun;
 import support.TestCluster;
 
 /** Checks in a browser that the report has the right headline and language in each state of a run. */
-@Order(56)
 @Tag("browser")
 class PageStatesTest {
     private static final int DESKTOP_WIDTH_PX = 1440;

@@ -28,7 +28,6 @@ import toolkit.EventSchema;
  * Proves which records and which time perf's figures cover: the last commit, outstanding records, the warm-up, the
  * garbage collections of the client itself.
  */
-@Order(14)
 @Tag("slow")
 class PerfJudgedTest {
     private static final String LOAD = "--topic t --throughput 1000 --record-size 10 ";

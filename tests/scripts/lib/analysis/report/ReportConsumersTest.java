@@ -9,7 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 
 /** Tests what the page gets of a consumer group: owners, rebalances, stalls, and what was found out about it. */
-@Order(21)
 class ReportConsumersTest {
     @TempDir
     Path folder;

@@ -12,7 +12,6 @@ import support.PlantedRun;
  * Tests the page of a run whose producer ended while it still waited: nothing was acknowledged again, and the page does
  * not claim otherwise.
  */
-@Order(21)
 class ReportGapTest {
     @TempDir
     Path folder;

@@ -20,14 +20,12 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 import support.Repository;
 
 /** Tests the report's header. The header is rendered as static HTML, so these tests need no browser. */
-@Order(14)
 class ReportHeaderTest {
     private static final int NODE_COLOURS = 12;
     private static final int MIN_LIGHTNESS_DIFFERENCE = 40;

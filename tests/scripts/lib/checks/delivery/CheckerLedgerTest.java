@@ -11,7 +11,6 @@ import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Proves that ledgers and fault events are read correctly, including truncated and damaged ones. */
-@Order(10)
 class CheckerLedgerTest extends CheckerFixture {
     // ---- Place, time and fault of an anomaly ----
 

@@ -7,7 +7,6 @@ import java.util.*;
 import org.junit.jupiter.api.*;
 
 /** Checks the verdict when the log ends before, or starts after, acknowledged offsets, or has aborted records. */
-@Order(10)
 class CheckerLogRangeTest extends CheckerFixture {
     // ---- A log that ends before acknowledged offsets ----
 

@@ -10,7 +10,6 @@ import scripts.lib.core.cli.TerminalWidth;
  * Checks the delivery check without a cluster: each anomaly of docs/reference/checks.md is planted and found, each
  * legal case passes.
  */
-@Order(10)
 class CheckerTest extends CheckerFixture {
     @Test
     void everythingThereIsAPass() {

@@ -20,7 +20,6 @@ import support.TestCluster;
  * Checks perf's ledger of acknowledged offsets, and check-delivery's verdict on it: written by the producers'
  * callbacks, read back, compared with a planted log.
  */
-@Order(11)
 class LoadLedgerTest {
     @TempDir
     Path folder;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
  * Checks ten million records of two producers in 256 MB of heap, in a JVM of its own. The ledger is generated line by
  * line and the log record by record; every planted anomaly is found.
  */
-@Order(12)
 @Tag("slow")
 public class ScaleTest {
     private static final int RECORDS = 10_000_000;

@@ -3,7 +3,6 @@ package scripts.lib.checks.reported;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.Witness;
@@ -11,7 +10,6 @@ import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Tests that witness introduces the verdict about the program's output. */
-@Order(63)
 @Tag("records")
 class SeparateCheckNoticeTest {
     private static final String NOTICE = "The next verdict comes from a separate check";

@@ -32,7 +32,6 @@ import support.TestCluster;
  * Runs groups on a real topic: members with a planted fault, each of which check-processing finds by its name, and
  * healthy ones of each mode, which pass. All read the same topic, which ends with the marker of a transaction.
  */
-@Order(61)
 @Tag("records")
 class ProcessingTest {
     private static final String TOPIC = "processing";

@@ -12,7 +12,6 @@ import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** Tests which answers of brokers about the active controller are trusted. They are planted in the order of arrival. */
-@Order(15)
 class WatchLeadersTest {
     private final List<Object> seen = new ArrayList<>();
     private final LeaderWatch watch = new LeaderWatch(

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.OwnCluster;
 import support.TestCluster;
+import support.TestOrder;
 
 @Tag("faults")
+@Order(TestOrder.STARTS_SHARED_CLUSTER)
 class BrokerSettingsTest {
     @Test
     @Order(1) // The other tests start the shared cluster, which would use CPU time beside this one.

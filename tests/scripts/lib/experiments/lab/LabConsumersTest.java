@@ -19,7 +19,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,6 @@ import support.TestCluster;
 
 /** Runs the consumer groups of several consecutive labs on one cluster that is already running. */
 @Tag("records")
-@Order(64)
 @Tag("nightly")
 class LabConsumersTest {
     private static final Messages EN = LabRun.messages("en");

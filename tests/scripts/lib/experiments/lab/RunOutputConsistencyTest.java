@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +56,6 @@ import support.TestCluster;
  * Checks that all outputs of a run agree with each other and with the synthetic input. The outputs are the terminal
  * summary, the notebook, verdict.json, the JUnit XML, the HTML report and the {@code outages} command.
  */
-@Order(20)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // The tests share the generated runs.
 class RunOutputConsistencyTest {
     private static final int ACKNOWLEDGED_RECORDS = 400;

@@ -41,9 +41,10 @@ import scripts.lib.experiments.scenario.LabScenario;
 import support.AvoidsDefaultPorts;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Tests scenarios of lab: how they are parsed, what is refused, and a few real runs. */
-@Order(91)
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class ScenarioTest {
     private final Path data = TestCluster.HOME.resolve("scenarios"),
             out = TestCluster.HOME.resolve("scenario" + System.nanoTime());

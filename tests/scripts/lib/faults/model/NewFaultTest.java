@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
@@ -17,10 +18,12 @@ import scripts.lib.faults.timeline.InjectedFault;
 import support.AvoidsDefaultPorts;
 import support.FinishedLab;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Shows that one class and its messages are enough to add a fault. */
 @Tag("lab")
 @AvoidsDefaultPorts
+@Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class NewFaultTest {
     private static final String SCENARIO = """
         hang follower:critical_data-0 as victim

@@ -7,7 +7,6 @@ import org.junit.jupiter.api.*;
 import scripts.ResilientProducer;
 
 /** Tests that setting the clock during a lab or a matrix changes no order: what came before a fault stays before it. */
-@Order(13)
 class MonotonicTest {
     private static final Instant NOON = Instant.parse("2026-11-25T12:00:00Z");
 

@@ -27,7 +27,6 @@ import support.Golden;
 import support.TestCluster;
 
 /** Cuts the power of nodes, and compares what their disks lost with what they had really flushed. */
-@Order(79) // ClusterTest stops the shared cluster.
 @Tag("lab")
 class PowerOffTest {
     private static final String NOT_FLUSHED = "power-default";

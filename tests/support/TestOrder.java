@@ -1,0 +1,32 @@
+package support;
+
+import java.util.Comparator;
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+import org.junit.jupiter.api.Order;
+
+/**
+ * Orders the classes of a lane so that its shared cluster starts only once, and doesn't use CPU time beside another
+ * cluster. Classes with the same position run in the order of their names, which makes a failure repeatable.
+ */
+public final class TestOrder implements ClassOrderer {
+    /** The class starts only clusters of its own, so it runs first. */
+    public static final int BEFORE_SHARED_CLUSTER = 1;
+
+    /** The class uses another cluster first, and then the shared one. */
+    public static final int STARTS_SHARED_CLUSTER = 2;
+
+    /** The class leaves the shared cluster stopped, so it runs after the classes without a position. */
+    public static final int STOPS_SHARED_CLUSTER = Order.DEFAULT + 1;
+
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors()
+                .sort(Comparator.comparingInt(TestOrder::position).thenComparing(ClassDescriptor::getDisplayName));
+    }
+
+    private static int position(ClassDescriptor type) {
+        return type.findAnnotation(Order.class).map(Order::value).orElse(Order.DEFAULT);
+    }
+}

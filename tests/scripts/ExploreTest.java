@@ -16,13 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
-import support.AvoidsDefaultPorts;
 import support.TestCluster;
 import support.TestOrder;
 
 /** Runs {@code lab --explore} on a real cluster. */
 @Tag("faults")
-@AvoidsDefaultPorts
 @Order(TestOrder.BEFORE_SHARED_CLUSTER)
 class ExploreTest {
     /** The first schedule of this seed isolates a node for long enough to fence it. */

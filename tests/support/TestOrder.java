@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Order;
  * Orders the classes of a lane so that its shared cluster starts only once, and doesn't use CPU time beside another
  * cluster. Classes with the same position run in the order of their names, which makes a failure repeatable.
  */
-public final class TestOrder implements ClassOrderer {
+public final class TestOrder extends ClassOrderer.OrderAnnotation {
     /** The class starts only clusters of its own, so it runs first. */
     public static final int BEFORE_SHARED_CLUSTER = 1;
 
@@ -22,11 +22,7 @@ public final class TestOrder implements ClassOrderer {
 
     @Override
     public void orderClasses(ClassOrdererContext context) {
-        context.getClassDescriptors()
-                .sort(Comparator.comparingInt(TestOrder::position).thenComparing(ClassDescriptor::getDisplayName));
-    }
-
-    private static int position(ClassDescriptor type) {
-        return type.findAnnotation(Order.class).map(Order::value).orElse(Order.DEFAULT);
+        context.getClassDescriptors().sort(Comparator.comparing(ClassDescriptor::getDisplayName));
+        super.orderClasses(context);
     }
 }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.input.AlterableInput;
 import scripts.lib.crashtest.input.InputPlan;
+import scripts.lib.crashtest.input.InputRecords;
 
 /**
  * The options of a run that don't depend on how the application is started.
@@ -35,7 +35,7 @@ public record RunPlan(
         }
     }
 
-    public AlterableInput records() {
+    public InputRecords records() {
         return input.records();
     }
 

@@ -43,7 +43,7 @@ public final class HttpChannel implements InputChannel {
     private static final int STATUSES_PER_CLASS = 100;
 
     private final HttpInput target;
-    private final AlterableInput records;
+    private final InputRecords records;
     private final InputTable inputs;
     private final Consumer<Entry> history;
     private final Supplier<List<Integer>> readyInstances;

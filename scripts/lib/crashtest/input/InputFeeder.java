@@ -32,7 +32,7 @@ public final class InputFeeder {
         }
     }
 
-    private final AlterableInput records;
+    private final InputRecords records;
     private final InputTable inputs;
     private final InputChannel channel;
     private final RunClock clock;
@@ -46,7 +46,7 @@ public final class InputFeeder {
     private double credit;
 
     /** @param inputs the table that the channel fills */
-    public InputFeeder(AlterableInput records, InputTable inputs, InputChannel channel, RunClock clock) {
+    public InputFeeder(InputRecords records, InputTable inputs, InputChannel channel, RunClock clock) {
         this.clock = clock;
         tickedAtNanos = clock.nanoTime();
         this.records = records;

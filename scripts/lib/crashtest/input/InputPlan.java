@@ -11,7 +11,7 @@ import scripts.lib.crashtest.input.schema.SchemaFile;
  * @param records the records of the first topic, or the requests
  * @param topics is empty if the input is sent as HTTP requests
  */
-public record InputPlan(AlterableInput records, List<Topic> topics, Optional<HttpInput> http, List<Preload> preloads) {
+public record InputPlan(InputRecords records, List<Topic> topics, Optional<HttpInput> http, List<Preload> preloads) {
     /** @param records returns the topic's record for each index, and all topics' records for an index share their ID */
     public record Topic(String name, IntFunction<AppRecord> records, Optional<SchemaFile> schema) {}
 

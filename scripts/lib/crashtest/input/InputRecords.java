@@ -1,39 +1,60 @@
 package scripts.lib.crashtest.input;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.crashtest.history.Entry;
 
-/** The records that an application gets, in order. A record's index is its position in that order. */
-public interface InputRecords {
-    int NOT_FOUND = Entry.NO_INPUT;
-    int UNLIMITED = Integer.MAX_VALUE;
+/**
+ * The records that an application gets, in order. A record's index is its position in that order. A scenario can
+ * replace records with bad ones, and a reference run then gets the same records. This class is thread-safe.
+ */
+public abstract class InputRecords {
+    public static final int NOT_FOUND = Entry.NO_INPUT;
+    public static final int UNLIMITED = Integer.MAX_VALUE;
+
+    private final Map<Integer, AppRecord> replacements = new ConcurrentHashMap<>();
 
     /** Returns the number of records, or {@link #UNLIMITED}. */
-    int limit();
+    public abstract int limit();
 
     /** Returns the same record whenever it is called with the same index. */
-    AppRecord get(int index);
+    protected abstract AppRecord original(int index);
 
-    String id(int index);
+    public abstract String id(int index);
 
     /** Returns the index of the first record with this ID, or {@link #NOT_FOUND}. */
-    int indexOf(String id);
+    public abstract int indexOf(String id);
+
+    public AppRecord get(int index) {
+        return isAltered(index) ? replacements.get(index) : original(index);
+    }
+
+    /** Call this before the record is fed. */
+    public void replace(int index, AppRecord record) {
+        replacements.put(index, record);
+    }
 
     /** Returns an ID that several records share, if there is one. */
-    default Optional<String> repeatedId() {
+    public Optional<String> repeatedId() {
         return Optional.empty();
     }
 
     /** Returns true if the record is invalid on purpose, so that the application may skip it. */
-    default boolean isAltered(int index) {
-        return false;
+    public boolean isAltered(int index) {
+        return replacements.containsKey(index);
     }
 
     /** Returns true if two records have the same key and the same value. */
-    default boolean hasEqualRecords() {
+    public boolean hasEqualRecords() {
         return false;
     }
 
@@ -41,28 +62,42 @@ public interface InputRecords {
      * Makes sure that no record has an ID that is already in these lines, if the IDs can be chosen. Call this before
      * the first record is fed.
      */
-    default void avoidIdsIn(Stream<String> lines) {}
+    public void avoidIdsIn(Stream<String> lines) {}
 
     /** Returns the index of the input record whose ID an output record carries, or {@link #NOT_FOUND}. */
-    default int sourceOf(AppRecord output, RecordId location) {
+    public int sourceOf(AppRecord output, RecordId location) {
         for (String id : location.candidates(output.key(), output.value(), output.headers())) {
             int index = indexOf(id);
             if (index != NOT_FOUND) {
                 return index;
             }
         }
-        return NOT_FOUND;
+        return replacements.isEmpty() ? NOT_FOUND : alteredSourceOf(output);
+    }
+
+    /** An altered record may lack the part that usually carries the ID, so the other parts are searched too. */
+    private int alteredSourceOf(AppRecord output) {
+        String text = Stream.of(output.key(), output.value())
+                .filter(Objects::nonNull)
+                .map(bytes -> new String(bytes, UTF_8))
+                .collect(Collectors.joining(" "));
+        return replacements.keySet().stream()
+                .filter(altered -> Pattern.compile("(?<!\\w)" + Pattern.quote(id(altered)) + "(?!\\w)")
+                        .matcher(text)
+                        .find())
+                .findFirst()
+                .orElse(NOT_FOUND);
     }
 
     /**
      * Returns the input records whose IDs appear anywhere in a text. Only generated IDs can be told from other text.
      */
-    default IntStream sourcesIn(byte[] text) {
+    public IntStream sourcesIn(byte[] text) {
         return IntStream.empty();
     }
 
     /** A line of --output-command may be the ID alone, even if the topics carry IDs elsewhere. */
-    default int sourceOfLine(String line, RecordId location) {
+    public int sourceOfLine(String line, RecordId location) {
         int index = indexOf(line);
         return index == NOT_FOUND ? sourceOf(AppRecord.ofLine(line), location) : index;
     }

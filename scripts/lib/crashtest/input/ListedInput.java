@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 import scripts.lib.checks.reported.RecordId;
 
 /** A fixed list of the user's own records. Each one is fed once. */
-public final class ListedInput implements InputRecords {
+public final class ListedInput extends InputRecords {
     private final List<AppRecord> records;
     private final RecordId location;
     private final BiFunction<AppRecord, String, AppRecord> completion;
@@ -49,7 +49,7 @@ public final class ListedInput implements InputRecords {
     }
 
     @Override
-    public AppRecord get(int index) {
+    protected AppRecord original(int index) {
         return completion.apply(records.get(index), id(index));
     }
 

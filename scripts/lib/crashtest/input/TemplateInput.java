@@ -12,7 +12,7 @@ import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 
 /** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
-public final class TemplateInput implements InputRecords {
+public final class TemplateInput extends InputRecords {
     public static final String DEFAULT_VALUE = "{\"id\":\"{id}\"}";
 
     /** Every ID has ten digits, so that it can't be mistaken for another number, and fits into a 32-bit integer. */
@@ -72,9 +72,9 @@ public final class TemplateInput implements InputRecords {
     @Override
     public int sourceOf(AppRecord output, RecordId location) {
         if (keys == 0 || !location.equals(RecordId.KEY) || output.value() == null) {
-            return InputRecords.super.sourceOf(output, location);
+            return super.sourceOf(output, location);
         }
-        return sourcesIn(output.value()).findFirst().orElseGet(() -> InputRecords.super.sourceOf(output, location));
+        return sourcesIn(output.value()).findFirst().orElseGet(() -> super.sourceOf(output, location));
     }
 
     @Override
@@ -93,7 +93,7 @@ public final class TemplateInput implements InputRecords {
     }
 
     @Override
-    public synchronized AppRecord get(int index) {
+    protected synchronized AppRecord original(int index) {
         issued = Math.max(issued, index + 1);
 
         AppRecord record = Template.withId(templates.get(index % templates.size()), id(index));

@@ -14,7 +14,6 @@ import picocli.CommandLine.ParseResult;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
-import scripts.lib.crashtest.input.AlterableInput;
 import scripts.lib.crashtest.input.HttpInput;
 import scripts.lib.crashtest.input.InputPlan;
 import scripts.lib.crashtest.input.InputRecords;
@@ -134,10 +133,9 @@ public final class InputOptions {
         InputRecords records = first.toRecords(location, remarks::add);
         spreadOverKeys(records);
 
-        AlterableInput alterable = new AlterableInput(records);
         List<InputPlan.Topic> planned = new ArrayList<>();
         if (url == null) {
-            planned.add(new InputPlan.Topic(first.name(), alterable::get, first.schemaFor(records::get, first.size())));
+            planned.add(new InputPlan.Topic(first.name(), records::get, first.schemaFor(records::get, first.size())));
             for (InputSource joined : sources.subList(1, sources.size())) {
                 planned.add(joined.joinWith(records, location, Optional.ofNullable(keys), remarks::add));
             }
@@ -147,7 +145,7 @@ public final class InputOptions {
                         all.stream().filter(InputSource::isPreload).map(source -> source.toPreload(remarks::add)),
                         emptyTopics.stream().map(topic -> new InputPlan.Preload(topic, List.of(), Optional.empty())))
                 .toList();
-        return new InputPlan(alterable, planned, Optional.ofNullable(url).map(text -> toHttp(records)), tables);
+        return new InputPlan(records, planned, Optional.ofNullable(url).map(text -> toHttp(records)), tables);
     }
 
     private HttpInput toHttp(InputRecords records) {

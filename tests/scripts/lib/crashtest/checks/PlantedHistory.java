@@ -65,7 +65,7 @@ final class PlantedHistory {
             }
 
             @Override
-            public AppRecord get(int index) {
+            protected AppRecord original(int index) {
                 return record(id(index) + "=v");
             }
 

@@ -64,8 +64,8 @@ class TopicChannelTest {
     }
 
     private TopicChannel newChannel() {
-        AlterableInput records = new AlterableInput(new TemplateInput(
-                List.of(new AppRecord(Template.ID.getBytes(UTF_8), new byte[1], new RecordHeaders()))));
+        InputRecords records = new TemplateInput(
+                List.of(new AppRecord(Template.ID.getBytes(UTF_8), new byte[1], new RecordHeaders())));
         InputPlan plan = new InputPlan(
                 records,
                 List.of(new InputPlan.Topic(TOPIC, records::get, Optional.empty())),

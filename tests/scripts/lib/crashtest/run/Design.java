@@ -11,7 +11,6 @@ import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.input.AlterableInput;
 import scripts.lib.crashtest.input.InputPlan;
 import scripts.lib.crashtest.input.InputRecords;
 import support.Inputs;
@@ -127,8 +126,7 @@ final class Design {
     }
 
     RunPlan toPlan() {
-        AlterableInput records = new AlterableInput(input);
-        var topic = new InputPlan.Topic(SimulatedKafka.INPUT, records::get, Optional.empty());
+        var topic = new InputPlan.Topic(SimulatedKafka.INPUT, input::get, Optional.empty());
         return new RunPlan(
                 new Entry.Header(
                         Entry.Header.FORMAT,
@@ -141,7 +139,7 @@ final class Design {
                         true,
                         keys,
                         isFaultless),
-                new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
+                new InputPlan(input, List.of(topic), Optional.empty(), List.of()),
                 instances,
                 new RunPlan.Limits(
                         Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay, failsFast),

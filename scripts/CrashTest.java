@@ -144,10 +144,8 @@ public class CrashTest implements Callable<Integer> {
 
         explore.validate(common.spec.commandLine().getParseResult(), "--seed");
         explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
-        if (replaces && out == null) {
-            throw new Cli.Exit(Cli.USAGE, "--replace needs --out DIR.");
-        }
         if (replaces) {
+            Cli.require(out != null, "--replace needs --out DIR.");
             OutDirectory.requireOutside(out, options.sourceFiles());
         }
         junit.requireUsable();

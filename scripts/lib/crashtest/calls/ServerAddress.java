@@ -19,11 +19,9 @@ public record ServerAddress(String host, int port) {
     /** Throws {@link Cli.Exit} unless the text is HOST:PORT. */
     public static ServerAddress parse(String text, String option) {
         List<ServerAddress> found = HOST_AND_PORT.matcher(text).matches() ? findIn(text) : List.of();
-        if (found.isEmpty()) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "'" + text + "' isn't a valid address for " + option + ". Write HOST:PORT, as in localhost:5432.");
-        }
+        Cli.require(
+                !found.isEmpty(),
+                "'" + text + "' isn't a valid address for " + option + ". Write HOST:PORT, as in localhost:5432.");
         return found.get(0);
     }
 

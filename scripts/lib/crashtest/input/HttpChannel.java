@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.InputTable;
@@ -75,11 +76,8 @@ public final class HttpChannel implements InputChannel {
         this.secrets = secrets;
 
         int threads = target.isOrdered() ? 1 : PARALLEL_REQUESTS;
-        senders = new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "crash-test-requests");
-            thread.setDaemon(true);
-            return thread;
-        });
+        var daemons = Daemons.named("crash-test-requests");
+        senders = new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons);
     }
 
     /** A reference run must not get a request that had no effect in the original run. */

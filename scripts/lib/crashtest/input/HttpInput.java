@@ -28,16 +28,13 @@ public record HttpInput(String url, String method, boolean isOrdered) {
     public void validate(AppRecord sample) {
         try {
             URI uri = uriOf(1, "1", "", 0);
-            if (!"http".equals(uri.getScheme()) || uri.getHost() == null) {
-                throw new Cli.Exit(
-                        Cli.USAGE, "--input-url needs a URL without TLS, such as http://localhost:8080/orders.");
-            }
-            if (!LocalMachine.isLocal(address(1))) {
-                throw new Cli.Exit(
-                        Cli.USAGE,
-                        "--input-url must lead to the application that crash-test starts, but " + uri.getHost()
-                                + " isn't this machine. Use localhost.");
-            }
+            Cli.require(
+                    "http".equals(uri.getScheme()) && uri.getHost() != null,
+                    "--input-url needs a URL without TLS, such as http://localhost:8080/orders.");
+            Cli.require(
+                    LocalMachine.isLocal(address(1)),
+                    "--input-url must lead to the application that crash-test starts, but " + uri.getHost()
+                            + " isn't this machine. Use localhost.");
             toRequest(1, "1", sample, 0);
         } catch (IllegalArgumentException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot send such a request: " + Secrets.mask(e.getMessage()) + ".");

@@ -1,7 +1,7 @@
 package scripts.lib.crashtest.options;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static scripts.lib.crashtest.options.Usage.require;
+import static scripts.lib.core.cli.Cli.require;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

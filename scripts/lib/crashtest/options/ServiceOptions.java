@@ -1,6 +1,6 @@
 package scripts.lib.crashtest.options;
 
-import static scripts.lib.crashtest.options.Usage.require;
+import static scripts.lib.core.cli.Cli.require;
 
 import java.io.IOException;
 import java.net.URI;

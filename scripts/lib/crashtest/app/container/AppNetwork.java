@@ -38,12 +38,10 @@ record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
                 || String.valueOf(info.getOperatingSystem()).contains("Docker Desktop")) {
             return new AppNetwork(chosen.orElse(DEFAULT_BRIDGE), ProxyAccess.loopbackAs(DESKTOP_HOST), false);
         }
-        if (String.valueOf(info.getSecurityOptions()).contains("rootless")) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "The containers of a rootless Docker engine can't reach crash-test's proxies. Use an engine that"
-                            + " runs as root, or run the application outside its container.");
-        }
+        Cli.require(
+                !String.valueOf(info.getSecurityOptions()).contains("rootless"),
+                "The containers of a rootless Docker engine can't reach crash-test's proxies. Use an engine that"
+                        + " runs as root, or run the application outside its container.");
 
         String name = chosen.orElse(DEFAULT_BRIDGE);
         Optional<Network> network = engine.askIfPossible(

@@ -31,19 +31,15 @@ public final class ContainerLauncher {
     /** Throws {@link Cli.Exit} if the engine is unreachable, or lacks the image or the network. */
     public ContainerLauncher(DockerRun command) {
         this.command = command;
-        if (!Platform.hasPosixShell()) {
-            throw new Cli.Exit(Cli.USAGE, "crash-test can't run a container on Windows. Run it in WSL.");
-        }
+        Cli.require(Platform.hasPosixShell(), "crash-test can't run a container on Windows. Run it in WSL.");
 
         network = AppNetwork.find(engine, command.value("--network", "--net"));
-        if (engine.askIfPossible(
-                        client -> client.inspectImageCmd(command.image()).exec())
-                .isEmpty()) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "The Docker engine has no image '" + command.image() + "'. Build it, or run 'docker pull "
-                            + command.image() + "'.");
-        }
+        var image = engine.askIfPossible(
+                client -> client.inspectImageCmd(command.image()).exec());
+        Cli.require(
+                image.isPresent(),
+                "The Docker engine has no image '" + command.image() + "'. Build it, or run 'docker pull "
+                        + command.image() + "'.");
     }
 
     public ProxyAccess access() {

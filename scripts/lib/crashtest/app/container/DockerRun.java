@@ -72,9 +72,7 @@ public record DockerRun(String program, List<Setting> options, String image, Lis
             }
             options.addAll(word.startsWith("--") ? List.of(readLong(word, rest)) : readShort(word, rest));
         }
-        if (rest.isEmpty()) {
-            throw new Cli.Exit(Cli.USAGE, "'docker run' needs an image, as in '-- docker run shop:latest'.");
-        }
+        Cli.require(!rest.isEmpty(), "'docker run' needs an image, as in '-- docker run shop:latest'.");
 
         options.removeIf(option -> IGNORED.contains(option.name));
         return Optional.of(new DockerRun(words.get(0), options, rest.remove(), List.copyOf(rest)));

@@ -88,9 +88,7 @@ public record AppCommand(List<String> words) {
         splitter.environment().put("SCHEMA_REGISTRY_URL", "{registry}");
         Process shell = splitter.redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
-        if (shell.waitFor() != 0) {
-            throw new Cli.Exit(Cli.USAGE, "The shell can't read the 'docker run' command. Check its quotes.");
-        }
+        Cli.require(shell.waitFor() == 0, "The shell can't read the 'docker run' command. Check its quotes.");
         return new AppCommand(List.of(output.split("\0")));
     }
 

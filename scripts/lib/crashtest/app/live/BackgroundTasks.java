@@ -10,15 +10,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import scripts.lib.core.cli.Daemons;
 
 /** The threads that feed, supervise and watch an application. This class is thread-safe. */
 final class BackgroundTasks {
     private final Map<Future<Void>, Optional<AppInstance>> subjects = new ConcurrentHashMap<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "crash-test");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("crash-test"));
 
     private volatile Optional<AppInstance> suspect = Optional.empty();
 

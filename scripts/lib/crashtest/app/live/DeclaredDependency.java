@@ -35,13 +35,11 @@ public record DeclaredDependency(String name, ServerAddress address) {
             }
 
             String name = parts[0];
-            if (!NAME.matcher(name).matches() || RESERVED_NAMES.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new Cli.Exit(
-                        Cli.USAGE,
-                        "'" + name + "' isn't a valid name for a dependency. Use letters, digits, dashes"
-                                + " and underscores, start with a letter, and avoid "
-                                + String.join(", ", new TreeSet<>(RESERVED_NAMES)) + ".");
-            }
+            Cli.require(
+                    NAME.matcher(name).matches() && !RESERVED_NAMES.contains(name.toLowerCase(Locale.ROOT)),
+                    "'" + name + "' isn't a valid name for a dependency. Use letters, digits, dashes"
+                            + " and underscores, start with a letter, and avoid "
+                            + String.join(", ", new TreeSet<>(RESERVED_NAMES)) + ".");
             ServerAddress address = ServerAddress.parse(Secrets.mask(parts[1]), "--dependency");
             if (byName.put(name, new DeclaredDependency(name, address)) != null) {
                 throw new Cli.Exit(

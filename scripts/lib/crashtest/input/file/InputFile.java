@@ -48,9 +48,7 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
 
         List<AppRecord> kept = new ArrayList<>();
         InputFile result = parse(format, new RecordList(file, kept::add), kept);
-        if (kept.isEmpty()) {
-            throw new Cli.Exit(Cli.USAGE, file + " contains no records. Write one KEY:VALUE on each line.");
-        }
+        Cli.require(!kept.isEmpty(), file + " contains no records. Write one KEY:VALUE on each line.");
         return result;
     }
 

@@ -78,9 +78,7 @@ public record SchemaFile(Path file, Schema schema, List<Integer> message) {
         }
 
         Path absolute = file.toAbsolutePath().normalize();
-        if (importers.contains(absolute)) {
-            throw new Cli.Exit(Cli.USAGE, file + " imports itself, directly or through another file.");
-        }
+        Cli.require(!importers.contains(absolute), file + " imports itself, directly or through another file.");
 
         List<Path> chain =
                 Stream.concat(importers.stream(), Stream.of(absolute)).toList();

@@ -111,25 +111,15 @@ public final class Dependency implements Server, Closeable {
     private Optional<Tap> onConnect(int instance) {
         isUsed = true;
         return rules.stream().allMatch(TrafficRule::acceptsConnection)
-                ? Optional.of(new DependencyConnection(new CallReader(instance, name), new Policy()))
+                ? Optional.of(new DependencyConnection(new CallReader(instance, name), new ActiveRules(), interceptor))
                 : Optional.empty();
     }
 
-    private final class Policy implements DependencyConnection.Policy {
+    private final class ActiveRules implements TrafficRule {
         @Override
-        public Treatment treat(Call call) {
+        public boolean forwards(Call call) {
             lastCallAtNanos = Optional.of(System.nanoTime());
-            return appliesAny(rule -> !rule.forwards(call)) ? Treatment.Plain.DISCARD : interceptor.treat(call);
-        }
-
-        @Override
-        public void onJoined(Object connection, String label) {
-            interceptor.onJoined(connection, label);
-        }
-
-        @Override
-        public void onResponse(Object connection, String bytes) {
-            interceptor.onResponse(connection, bytes);
+            return !appliesAny(rule -> !rule.forwards(call));
         }
 
         @Override

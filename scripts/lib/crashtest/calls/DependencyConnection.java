@@ -8,14 +8,9 @@ import scripts.lib.cluster.network.Tap;
 
 /** Follows one connection to a dependency, and treats each call as the faults demand. It runs on the proxy's thread. */
 final class DependencyConnection implements Tap {
-    /** Decides what happens to the calls. */
-    interface Policy extends Interceptor {
-        /** Sees a whole call after the server got it, and returns true to reset the connection. */
-        boolean dropsResponse(Call call);
-    }
-
     private final CallReader calls;
-    private final Policy policy;
+    private final TrafficRule rule;
+    private final Interceptor interceptor;
     private Wire wire;
 
     /** Is present while a call is held, and collects everything that the client sends. */
@@ -24,9 +19,10 @@ final class DependencyConnection implements Tap {
     private Optional<Refusal> refusal = Optional.empty();
     private Optional<Treatment.LoseResponse> loss = Optional.empty();
 
-    DependencyConnection(CallReader calls, Policy policy) {
+    DependencyConnection(CallReader calls, TrafficRule rule, Interceptor interceptor) {
         this.calls = calls;
-        this.policy = policy;
+        this.rule = rule;
+        this.interceptor = interceptor;
     }
 
     @Override
@@ -38,13 +34,13 @@ final class DependencyConnection implements Tap {
     public Action onRequest(ByteBuffer buffer) {
         String bytes = ISO_8859_1.decode(buffer).toString();
         Action action = onRequest(bytes, calls.onRequest(bytes));
-        calls.joinedLabels().forEach(label -> policy.onJoined(calls, label));
+        calls.joinedLabels().forEach(label -> interceptor.onJoined(calls, label));
         return action;
     }
 
     private Action onRequest(String bytes, Optional<Call> call) {
         if (held.isPresent()) {
-            call.ifPresent(waiting -> policy.onJoined(calls, waiting.label().orElse("")));
+            call.ifPresent(waiting -> interceptor.onJoined(calls, waiting.label().orElse("")));
             held.get().append(bytes);
             return Action.WITHHOLD;
         }
@@ -58,7 +54,9 @@ final class DependencyConnection implements Tap {
         loss = Optional.empty();
 
         // If the client hasn't waited for the previous response, that response may never come.
-        return dropsResponse() ? Action.RESET : apply(policy.treat(call.get()), bytes);
+        return dropsResponse() || !rule.forwards(call.get())
+                ? Action.RESET
+                : apply(interceptor.treat(call.get()), bytes);
     }
 
     private Action apply(Treatment treatment, String bytes) {
@@ -114,12 +112,12 @@ final class DependencyConnection implements Tap {
             return true;
         }
 
-        policy.onResponse(calls, response);
+        interceptor.onResponse(calls, response);
         loss.ifPresent(lose -> lose.onLoss().run());
         return !dropsResponse() && loss.isEmpty();
     }
 
     private boolean dropsResponse() {
-        return calls.takeEndedCall().filter(policy::dropsResponse).isPresent();
+        return calls.takeEndedCall().filter(rule::dropsResponse).isPresent();
     }
 }

@@ -75,13 +75,8 @@ final class PostgresProtocol extends Protocol {
     private List<Request> read(String message) {
         String[] fields = fieldsOf(message);
         return switch (message.charAt(0)) {
-            case 'Q' -> SqlLabels.of(SqlDialect.POSTGRES, fields[0]);
-            case 'P' -> {
-                // Parsing a statement changes nothing. Only binding it makes the call.
-                preparedStatements.put(fields[0], SqlLabels.of(SqlDialect.POSTGRES, fields[1]));
-                yield List.of();
-            }
-            case 'B' -> bind(fields[0], fields[1]);
+            case 'Q', 'P' -> statementsOf(message.charAt(0), fields, preparedStatements);
+            case 'B' -> bind(fields[0], statementsOf('B', fields, preparedStatements));
             case 'E' -> execute(fields[0]);
             case 'S' -> sync();
             case 'C' -> {
@@ -97,8 +92,20 @@ final class PostgresProtocol extends Protocol {
         };
     }
 
-    private List<Request> bind(String portal, String statement) {
-        List<Request> requests = preparedStatements.getOrDefault(statement, List.of(Request.UNKNOWN));
+    /** Returns the statements that a Query, Bind or Parse message runs. */
+    private static List<Request> statementsOf(char type, String[] fields, Map<String, List<Request>> prepared) {
+        return switch (type) {
+            case 'Q' -> SqlLabels.of(SqlDialect.POSTGRES, fields[0]);
+            case 'B' -> prepared.getOrDefault(fields[1], List.of(Request.UNKNOWN));
+            default -> {
+                // Parsing a statement changes nothing. Only binding it makes the call.
+                prepared.put(fields[0], SqlLabels.of(SqlDialect.POSTGRES, fields[1]));
+                yield List.of();
+            }
+        };
+    }
+
+    private List<Request> bind(String portal, List<Request> requests) {
         boundPortal = Optional.of(portal);
         hasUnsyncedStatement |= !requests.isEmpty();
         return requests;
@@ -123,17 +130,7 @@ final class PostgresProtocol extends Protocol {
     Optional<Refusal> planRefusal(String bytes) {
         // A pipeline may define the unnamed statement several times.
         Map<String, List<Request>> statements = new HashMap<>(preparedStatements);
-        return PostgresRefusal.of(bytes, message -> {
-            String[] fields = fieldsOf(message);
-            return switch (message.charAt(0)) {
-                case 'Q' -> SqlLabels.of(SqlDialect.POSTGRES, fields[0]);
-                case 'B' -> statements.getOrDefault(fields[1], List.of(Request.UNKNOWN));
-                default -> {
-                    statements.put(fields[0], SqlLabels.of(SqlDialect.POSTGRES, fields[1]));
-                    yield List.of();
-                }
-            };
-        });
+        return PostgresRefusal.of(bytes, message -> statementsOf(message.charAt(0), fieldsOf(message), statements));
     }
 
     @Override

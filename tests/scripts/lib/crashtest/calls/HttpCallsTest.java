@@ -128,7 +128,7 @@ class HttpCallsTest {
     @Test
     void aGrpcCallBehindAHeldOneIsHeldTooAndReported() {
         List<String> waiting = new ArrayList<>();
-        DependencyConnection connection = new DependencyConnection(reader, new DependencyConnection.Policy() {
+        DependencyConnection connection = new DependencyConnection(reader, new TrafficRule() {}, new Interceptor() {
             @Override
             public Treatment treat(Call call) {
                 return new Treatment.Hold(new CompletableFuture<>());
@@ -137,11 +137,6 @@ class HttpCallsTest {
             @Override
             public void onJoined(Object shared, String label) {
                 waiting.add(label);
-            }
-
-            @Override
-            public boolean dropsResponse(Call call) {
-                return false;
             }
         });
         String first = PREFACE + frame(1, 4, 1, "\203\104\21/shop.Orders/Ship\137\20application/grpc");

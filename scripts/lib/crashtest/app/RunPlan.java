@@ -39,13 +39,7 @@ public record RunPlan(
         return input.records();
     }
 
-    /** Returns the input topics, followed by the output topics and the preloaded ones. */
     public List<String> topics() {
-        return Stream.of(
-                        input.topicNames().stream(),
-                        header.outputs().stream(),
-                        input.preloads().stream().map(InputPlan.Preload::name))
-                .flatMap(names -> names)
-                .toList();
+        return input.topicsWith(header.outputs());
     }
 }

@@ -186,7 +186,6 @@ public final class HttpChannel implements InputChannel {
                         Cli.INCOMPLETE, "A request couldn't be sent: " + secrets.hide(Cli.reason(error)) + "."));
     }
 
-    @Override
     public void close() {
         senders.shutdownNow();
     }

@@ -18,6 +18,4 @@ public interface InputChannel {
 
     /** Returns the error that must end the run, if there is one. */
     Optional<Cli.Exit> failure();
-
-    void close();
 }

@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.input;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -20,6 +21,14 @@ public record InputPlan(InputRecords records, List<Topic> topics, Optional<HttpI
 
     public List<String> topicNames() {
         return topics.stream().map(Topic::name).toList();
+    }
+
+    /** Returns the input topics, followed by these output topics and the preloaded ones. */
+    public List<String> topicsWith(List<String> outputs) {
+        List<String> names = new ArrayList<>(topicNames());
+        names.addAll(outputs);
+        preloads.forEach(preload -> names.add(preload.name));
+        return names;
     }
 
     public boolean isHttp() {

@@ -243,7 +243,6 @@ public final class TopicChannel implements InputChannel {
                         new Cli.Exit(Cli.INCOMPLETE, "Kafka didn't accept an input record: " + Cli.reason(error)));
     }
 
-    @Override
     public void close() {
         // This still waits for the callbacks of the pending records. If a short timeout runs out early in the call, the
         // producer passes 0 to Thread.join, and waits until the records expire.

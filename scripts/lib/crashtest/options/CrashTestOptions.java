@@ -410,10 +410,7 @@ public final class CrashTestOptions {
                 plan.topicNames().stream().noneMatch(topic -> topic.contains(",")),
                 "--input takes one topic. Repeat the option for each further topic.");
 
-        List<String> topics = new ArrayList<>(plan.topicNames());
-        topics.addAll(outputs);
-        plan.preloads().forEach(preload -> topics.add(preload.name()));
-        for (String topic : topics) {
+        for (String topic : plan.topicsWith(outputs)) {
             try {
                 Topic.validate(topic);
             } catch (InvalidTopicException e) {

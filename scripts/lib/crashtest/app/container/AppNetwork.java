@@ -18,8 +18,8 @@ import scripts.lib.core.os.TcpSockets;
  *
  * @param isLocal false if the containers run in a virtual machine, where their processes can't be observed
  */
-record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
-    static final String HOST = "host";
+public record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
+    private static final String HOST = "host";
 
     private static final String DEFAULT_BRIDGE = "bridge";
 
@@ -57,6 +57,10 @@ record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
                         "'" + name + "' isn't a bridge network on this machine, so the container couldn't reach"
                                 + " crash-test's proxies. Choose one from 'docker network ls', or remove --network."));
         return new AppNetwork(name, access, true);
+    }
+
+    public boolean isHost() {
+        return name.equals(HOST);
     }
 
     private static void requireOnThisMachine(URI engine) {

@@ -169,7 +169,7 @@ final class Container implements Program {
 
     @Override
     public List<ProcessHandle> processes(Search search) {
-        if (search != Search.KNOWN && isObservable() && network.name().equals(AppNetwork.HOST)) {
+        if (search != Search.KNOWN && isObservable() && network.isHost()) {
             processes = findProcesses();
         }
         return processes;
@@ -188,6 +188,6 @@ final class Container implements Program {
 
     @Override
     public List<TcpSockets.TcpSocket> isolatedSockets() {
-        return isObservable() && !network.name().equals(AppNetwork.HOST) ? TcpSockets.inNetworkOf(pid) : List.of();
+        return isObservable() && !network.isHost() ? TcpSockets.inNetworkOf(pid) : List.of();
     }
 }

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.LivePrograms;
@@ -24,9 +23,9 @@ public final class ContainerLauncher {
     private static final String OWNER_LABEL = "kraft-lab.crash-test";
 
     public final DockerRun command;
+    public final AppNetwork network;
 
     private final EngineClient engine = new EngineClient();
-    private final AppNetwork network;
 
     /** Throws {@link Cli.Exit} if the engine is unreachable, or lacks the image or the network. */
     public ContainerLauncher(DockerRun command) {
@@ -42,18 +41,10 @@ public final class ContainerLauncher {
                         + command.image() + "'.");
     }
 
-    public ProxyAccess access() {
-        return network.access();
-    }
-
-    public boolean sharesHostNetwork() {
-        return network.name().equals(AppNetwork.HOST);
-    }
-
     /** In the host's network, only its owner can see a process's sockets, and that is usually root. */
     public boolean areConnectionsVisible() {
         return network.isLocal()
-                && (!sharesHostNetwork() || System.getProperty("user.name").equals("root"));
+                && (!network.isHost() || System.getProperty("user.name").equals("root"));
     }
 
     /**

@@ -30,10 +30,10 @@ final class AppServices {
 
     final AppRegistry registry;
     final List<Companion> companions = new CopyOnWriteArrayList<>();
+    final AppSetup setup;
+    final Cli.Common connection;
+    final AppDirectories directories;
 
-    private final AppSetup setup;
-    private final Cli.Common connection;
-    private final AppDirectories directories;
     private final Path setupLog;
     private final Map<String, Dependency> proxies = new ConcurrentHashMap<>();
 

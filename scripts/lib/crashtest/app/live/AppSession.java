@@ -118,8 +118,7 @@ public final class AppSession {
 
         outputTopics = new OutputTopics(connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
-        sink = setup.outputCommand()
-                .map(command -> new SinkCommand(setup, connection, directories, services, guard, output));
+        sink = setup.outputCommand().map(command -> new SinkCommand(services, guard, output));
         AppEnvironment environment = new AppEnvironment(setup.launcher().command);
         environment.configuration().warnings.forEach(warning -> history.accept(new Entry.Note(warning)));
         context = new AppInstance.Context(
@@ -169,14 +168,13 @@ public final class AppSession {
 
     /** Uses the brokers' defaults, and returns the number of partitions of each topic. */
     private int createTopics() throws InterruptedException {
+        List<String> topics = setup.run().topics();
         try {
-            var result = admin.createTopics(setup.run().topics().stream()
+            var result = admin.createTopics(topics.stream()
                     .map(topic -> new NewTopic(topic, Optional.empty(), Optional.empty()))
                     .toList());
             result.all().get();
-            return setup.run().topics().isEmpty()
-                    ? 0
-                    : result.numPartitions(setup.run().topics().get(0)).get();
+            return topics.isEmpty() ? 0 : result.numPartitions(topics.get(0)).get();
         } catch (ExecutionException e) {
             admin.close(Duration.ZERO);
             throw new Cli.Exit(Cli.INCOMPLETE, "The topics couldn't be created: " + Cli.reason(e));

@@ -28,11 +28,11 @@ public final class Launcher {
 
     /** Returns where the proxies must listen for this program. */
     ProxyAccess access() {
-        return container.map(ContainerLauncher::access).orElse(ProxyAccess.LOOPBACK);
+        return container.map(launcher -> launcher.network.access()).orElse(ProxyAccess.LOOPBACK);
     }
 
     public boolean sharesHostNetwork() {
-        return container.map(ContainerLauncher::sharesHostNetwork).orElse(true);
+        return container.map(launcher -> launcher.network.isHost()).orElse(true);
     }
 
     boolean areConnectionsVisible() {

@@ -34,8 +34,7 @@ final class SinkCommand {
 
     private final AppSetup setup;
     private final String line;
-    private final Cli.Common connection;
-    private final AppDirectories directories;
+    private final Duration timeout;
     private final AppServices services;
     private final ConnectionGuard guard;
     private final OutputRecorder output;
@@ -46,19 +45,12 @@ final class SinkCommand {
     /** Is 0 for an empty sink, and doesn't depend on the order of the lines. */
     private volatile long lastChecksum;
 
-    SinkCommand(
-            AppSetup setup,
-            Cli.Common connection,
-            AppDirectories directories,
-            AppServices services,
-            ConnectionGuard guard,
-            OutputRecorder output) {
-        this.setup = setup;
-        this.connection = connection;
-        this.directories = directories;
+    SinkCommand(AppServices services, ConnectionGuard guard, OutputRecorder output) {
         this.services = services;
         this.guard = guard;
         this.output = output;
+        setup = services.setup;
+        timeout = services.connection.options.timeout;
         line = setup.outputCommand().orElseThrow();
     }
 
@@ -96,7 +88,7 @@ final class SinkCommand {
         InputRecords input = setup.run().records();
         tryRead(instances, lines -> {
             if (predecessor.isPresent()) {
-                requireReset(lines, predecessor.get().lastChecksum);
+                requireReset(lines, input, predecessor.get().lastChecksum);
             } else if (input.limit() == InputRecords.UNLIMITED) {
                 input.avoidIdsIn(lines);
             } else if (lines.anyMatch(this::hasId)) {
@@ -117,15 +109,13 @@ final class SinkCommand {
     }
 
     /** An idempotent application would leave the old rows as they are, and both runs would seem to agree. */
-    private void requireReset(Stream<String> lines, long earlierChecksum) {
+    private void requireReset(Stream<String> lines, InputRecords input, long earlierChecksum) {
         List<String> all = lines.toList();
         long checksum = all.stream().mapToLong(SinkCommand::checksumOf).sum();
         boolean hasGeneratedId = all.stream()
-                .anyMatch(text -> setup.run()
-                        .records()
-                        .sourcesIn(text.getBytes(UTF_8))
-                        .findAny()
-                        .isPresent());
+                .flatMapToInt(text -> input.sourcesIn(text.getBytes(UTF_8)))
+                .findAny()
+                .isPresent();
         if (hasGeneratedId || (checksum != 0 && checksum == earlierChecksum)) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE, "The sink still contains the output of the previous run. Empty it with --setup.");
@@ -169,18 +159,16 @@ final class SinkCommand {
     }
 
     private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
-        Path errors = directories.run().resolve("sink-errors.log");
+        Path errors = services.directories.run().resolve("sink-errors.log");
         ProcessBuilder builder = services.toShell(line, instance.number, instance.state)
                 .redirectOutput(result.toFile())
                 .redirectError(errors.toFile());
 
-        ProcessTree process = ProcessTree.ownedBy(directories.cluster(), builder);
+        ProcessTree process = ProcessTree.ownedBy(services.directories.cluster(), builder);
         try {
-            OptionalInt exitCode =
-                    instance.isWanted() ? process.awaitRoot(connection.options.timeout) : awaitWhileWatching(process);
+            OptionalInt exitCode = instance.isWanted() ? process.awaitRoot(timeout) : awaitWhileWatching(process);
             if (exitCode.isEmpty()) {
-                return Optional.of(
-                        "didn't finish within " + connection.options.timeout.toSeconds() + " s. Increase --timeout.");
+                return Optional.of("didn't finish within " + timeout.toSeconds() + " s. Increase --timeout.");
             }
 
             String lastError = new LogFile(errors, setup.secrets()).lastWords();
@@ -195,7 +183,7 @@ final class SinkCommand {
 
     /** The command's connections show whether the sink is a second Kafka cluster. They may last only a moment. */
     private OptionalInt awaitWhileWatching(ProcessTree process) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + connection.options.timeout.toNanos();
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         Destinations destinations = new Destinations();
         List<InetSocketAddress> used = new ArrayList<>();
         OptionalInt exitCode = OptionalInt.empty();
@@ -216,7 +204,7 @@ final class SinkCommand {
     }
 
     private Path resultFile(AppInstance instance) {
-        return directories.run().resolve("sink-" + instance.number + ".txt");
+        return services.directories.run().resolve("sink-" + instance.number + ".txt");
     }
 
     private static Stream<String> lines(Path file) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -32,6 +31,7 @@ final class WriteRecorder implements ResponseHandler {
     private final short acks;
     private final boolean isTransactional;
     private final Map<TopicPartition, List<Integer>> inputsByPartition = new HashMap<>();
+    private final List<TopicPartition> outputPartitions;
     private final boolean isHeld;
 
     WriteRecorder(int instance, ProduceRequestData request, TrafficContext context) {
@@ -63,19 +63,14 @@ final class WriteRecorder implements ResponseHandler {
             }
         }
 
-        List<Integer> inputs = outputPartitions()
+        outputPartitions = inputsByPartition.keySet().stream()
+                .filter(partition -> context.setup().outputTopics().contains(partition.topic()))
+                .toList();
+        List<Integer> inputs = outputPartitions.stream()
                 .flatMap(partition -> inputsByPartition.get(partition).stream())
                 .toList();
-        isHeld = !context.gate()
-                .admits(
-                        KafkaCall.write(instance, topics, outputPartitions().toList(), inputs),
-                        ApiKeys.PRODUCE,
-                        acks != 0);
-    }
-
-    private Stream<TopicPartition> outputPartitions() {
-        return inputsByPartition.keySet().stream()
-                .filter(partition -> context.setup().outputTopics().contains(partition.topic()));
+        KafkaCall call = KafkaCall.write(instance, topics, outputPartitions, inputs);
+        isHeld = !context.gate().admits(call, ApiKeys.PRODUCE, expectsResponse());
     }
 
     private List<Integer> findInputs(String topic, MemoryRecords records) {
@@ -96,7 +91,7 @@ final class WriteRecorder implements ResponseHandler {
     }
 
     boolean writesOutput() {
-        return outputPartitions().findAny().isPresent();
+        return !outputPartitions.isEmpty();
     }
 
     @Override
@@ -126,15 +121,10 @@ final class WriteRecorder implements ResponseHandler {
     }
 
     private void record(TopicPartition partition, WriteState state) {
-        if (inputsByPartition.containsKey(partition)) {
+        List<Integer> inputs = inputsByPartition.get(partition);
+        if (inputs != null) {
             context.history()
-                    .accept(new Entry.Write(
-                            instance,
-                            partition.topic(),
-                            partition.partition(),
-                            acks,
-                            state,
-                            inputsByPartition.get(partition)));
+                    .accept(new Entry.Write(instance, partition.topic(), partition.partition(), acks, state, inputs));
         }
     }
 

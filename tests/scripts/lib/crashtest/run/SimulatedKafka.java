@@ -75,9 +75,6 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     }
 
     @Override
-    public void close() {}
-
-    @Override
     public Optional<Long> committedOffset(TopicPartition partition) {
         return Optional.of(committed[partition.partition()]);
     }

@@ -115,7 +115,7 @@ final class OfflineSession {
 
     SinkCommand newSink() {
         ConnectionGuard guard = new ConnectionGuard(setup, connection.options.bootstrapServer);
-        return new SinkCommand(setup, connection, directories, services, guard, output);
+        return new SinkCommand(services, guard, output);
     }
 
     void close() throws Exception {

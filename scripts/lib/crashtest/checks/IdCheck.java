@@ -97,12 +97,12 @@ final class IdCheck {
     private Optional<Excuse> excuseOf(int index) {
         if (index >= history.drainedInputs()) {
             return Optional.of(Excuse.UNFINISHED);
-        } else if (exemptions.isUnchecked(index)) {
+        } else if (exemptions.unchecked.get(index)) {
             return Optional.of(Excuse.BAD);
         } else if (!history.inputs.isAcknowledged(index)) {
             return Optional.of(Excuse.UNACKNOWLEDGED);
         }
-        return exemptions.mayBeLost(index) && copies.copies(index) == 0
+        return exemptions.mayBeLost.get(index) && copies.copies(index) == 0
                 ? Optional.of(Excuse.SKIPPED)
                 : Optional.empty();
     }
@@ -144,7 +144,7 @@ final class IdCheck {
     }
 
     private void addDuplicates(int index) {
-        if (exemptions.isUnchecked(index)) {
+        if (exemptions.unchecked.get(index)) {
             return;
         }
 
@@ -186,7 +186,7 @@ final class IdCheck {
 
     private void report() {
         String expected = Quantity.of(differences.expected);
-        String valid = exemptions.hasUnchecked() ? " valid" : "";
+        String valid = exemptions.unchecked.isEmpty() ? "" : " valid";
         int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);

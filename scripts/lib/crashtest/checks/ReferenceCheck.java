@@ -99,13 +99,12 @@ public final class ReferenceCheck implements HistoryCheck {
     }
 
     private static Set<Integer> allowedDeadLetters(History history) {
-        if (history.exemptions.possibleDeadLetters().findAny().isEmpty()) {
+        if (history.exemptions.mayBeDeadLetter.isEmpty()) {
             return Set.of();
         }
 
         IdCopies copies = new IdCopies(history);
-        return history.exemptions
-                .possibleDeadLetters()
+        return history.exemptions.mayBeDeadLetter.stream()
                 .filter(copies::isDeadLettered)
                 .boxed()
                 .collect(Collectors.toSet());

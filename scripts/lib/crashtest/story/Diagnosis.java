@@ -278,7 +278,7 @@ public final class Diagnosis {
                     .anyMatch(call -> call.mayWrite()
                             && trace.before(TraceEvent::commitsRecord).countEffects(call) > 0);
         }
-        boolean hasOtherServers = history.exemptions.mayHandOver()
+        boolean hasOtherServers = history.exemptions.mayHandOver
                 || history.all(Entry.Connections.class).stream()
                         .anyMatch(seen -> !seen.others().isEmpty());
         return hasPoller() || (hasOtherServers && !history.header.outputs().isEmpty());
@@ -300,7 +300,7 @@ public final class Diagnosis {
 
         // A dependency's error, or a bad record in the batch, could also have made the application skip the record.
         Period period = history.periodOfInput(trace.input());
-        Optional<String> skip = history.exemptions.explanationOfSkips(period.number);
+        Optional<String> skip = Optional.ofNullable(history.exemptions.skipsByPeriod.get(period.number));
         boolean isOnlyCrash = skip.isEmpty()
                 && !history.hasHttpInput()
                 && trace.has(Restart.class)

@@ -2,11 +2,38 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.List;
+import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
+import scripts.lib.crashtest.history.History;
 
-/** Puts the symptoms of a failed start into words. */
+/** Puts the symptoms of an application that didn't work into words, and says which option fixes each. */
 public final class Clues {
     private Clues() {}
+
+    static List<Finding> check(History history) {
+        List<String> clues = new ArrayList<>();
+        history.last(Evidence.Symptoms.class).ifPresent(symptoms -> {
+            symptoms.missingTopics().forEach(topic -> clues.add(aboutMissing(topic, symptoms.askedForInput())));
+
+            // After the first period, the dependencies have their own check, and a fault may have closed a port.
+            if (history.periods().size() <= 1) {
+                clues.addAll(aboutPorts(symptoms));
+            }
+            if (!history.has(Entry.PeriodEnd.class)) {
+                symptoms.unusedDependencies().forEach(name -> clues.add(aboutUnused(name)));
+            }
+        });
+        return clues.stream().<Finding>map(Finding.Clue::new).toList();
+    }
+
+    private static String aboutMissing(String topic, boolean hasAskedForInput) {
+        return "The application asked for the topic " + topic + ", which doesn't exist. "
+                + (hasAskedForInput
+                        ? "If it writes its results there, add --output " + topic + "."
+                        : "It never asked for the topic of --input. If it reads this one instead, pass --input " + topic
+                                + ".")
+                + " Otherwise, add --create-topic " + topic + ".";
+    }
 
     public static List<String> aboutPorts(Evidence.Symptoms symptoms) {
         List<String> clues = new ArrayList<>();

@@ -35,7 +35,7 @@ public final class Judgement {
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
             all.addAll(remarks);
-            all.addAll(List.of(new FaultCheck(), new CoverageCheck(), new SymptomCheck()));
+            all.addAll(List.of(new FaultCheck(), new CoverageCheck(), Clues::check));
             return all;
         }
     }

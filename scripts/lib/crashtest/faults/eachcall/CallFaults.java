@@ -30,26 +30,27 @@ public final class CallFaults implements Family {
     /** A step needs this many records of an input file besides its period's share. */
     public static final int RESERVED_RECORDS = TableRun.RESERVED_RECORDS;
 
+    private static final Selection CRASHES = new Selection(List.of(CallFault.CRASH), Selection.EACH_CALL, true);
     private static final StageFault CRASH_POINTS = new StageFault(
             "crash app at each call",
             "Crash before each call",
             line -> line.hasRemaining("at") || line.hasRemaining("each"),
-            stage -> new TableRun(stage, new Selection(List.of(CallFault.CRASH), Selection.EACH_CALL, true)).run());
+            stage -> new TableRun(stage, CRASHES).run());
 
     @Override
     public List<Fault> faults() {
         return List.of(CallStep.INSTANCE, CRASH_POINTS);
     }
 
+    private static Selection selectionOf(ScenarioAction action) {
+        return action.isFaultOf(CallStep.class) ? CallStep.selectionOf(action.request()) : CRASHES;
+    }
+
     @Override
     public Optional<String> findError(ScenarioAction action, RunPlan plan) {
-        if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
-            return Optional.empty();
-        }
-
         List<String> targets = new ArrayList<>(plan.servers().faultTargets());
         targets.add(CallName.KAFKA);
-        String[] name = CallStep.selectionOf(action.request()).call().split(": ", 2);
+        String[] name = selectionOf(action).call().split(": ", 2);
         return name.length == 1 || targets.contains(name[0])
                 ? Optional.empty()
                 : Optional.of("'" + name[0] + "' is neither Kafka nor a dependency." + Typos.suggest(name[0], targets));
@@ -93,11 +94,7 @@ public final class CallFaults implements Family {
     @Override
     public Injector join(Stage stage) {
         return (action, app) -> {
-            if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
-                return Optional.empty();
-            }
-
-            List<Optional<Gap>> obstacles = CallStep.selectionOf(action.request()).faults().stream()
+            List<Optional<Gap>> obstacles = selectionOf(action).faults().stream()
                     .map(fault -> TableRun.findColumnObstacle(stage, fault))
                     .toList();
             return obstacles.contains(Optional.empty())

@@ -305,10 +305,10 @@ final class TableRun {
             case CRASH -> new SingleFailures.Crash(stage, records);
             case ERROR -> new SingleFailures.TemporaryError(stage, records);
             case LOST_RESPONSE -> new SingleFailures.LostResponse(stage, records);
-            case STOP -> new LastingFailures.Stop(stage, records);
-            case REBALANCE -> new LastingFailures.Rebalance(stage, records);
-            case PAUSE -> new HeldCalls.Pause(stage, records);
-            case OVERTAKEN -> new HeldCalls.Overtaken(stage, records);
+            case STOP -> new LastingFailure.Stop(stage, records);
+            case REBALANCE -> new LastingFailure.Rebalance(stage, records);
+            case PAUSE -> new HeldCall.Pause(stage, records);
+            case OVERTAKEN -> new HeldCall.Overtaken(stage, records);
         };
     }
 

@@ -9,49 +9,44 @@ import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Evidence;
 
-/** The trials in which a call keeps failing while something else happens. */
-final class LastingFailures {
-    private LastingFailures() {}
+/** A trial in which a call keeps failing while something else happens. */
+abstract class LastingFailure extends Trial {
+    private static final Treatment ERROR_OR_RESET = new Treatment.Fail(() -> Treatment.Plain.DISCARD);
 
-    private abstract static class Outage extends Trial {
-        private static final Treatment ERROR_OR_RESET = new Treatment.Fail(() -> Treatment.Plain.DISCARD);
+    private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
 
-        private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
+    private volatile boolean hasRetried;
+    private volatile boolean isOver;
 
-        private volatile boolean hasRetried;
-        private volatile boolean isOver;
-
-        Outage(Stage stage, SingleRecords records) {
-            super(stage, records);
-        }
-
-        @Override
-        public Treatment onHit(Call call) {
-            return ERROR_OR_RESET;
-        }
-
-        @Override
-        public Treatment afterHit(Call hit, Call later) {
-            if (isOver || !later.genericName().equals(hit.genericName())) {
-                return Treatment.Plain.FORWARD;
-            }
-
-            hasRetried = true;
-            return ERROR_OR_RESET;
-        }
-
-        void awaitRetry() throws Exception {
-            stage.waits.within(RETRY_WAIT, () -> hasRetried);
-        }
-
-        @Override
-        void release() {
-            isOver = true;
-        }
+    LastingFailure(Stage stage, SingleRecords records) {
+        super(stage, records);
     }
 
-    static final class Stop extends Outage {
+    @Override
+    public Treatment onHit(Call call) {
+        return ERROR_OR_RESET;
+    }
 
+    @Override
+    public Treatment afterHit(Call hit, Call later) {
+        if (isOver || !later.genericName().equals(hit.genericName())) {
+            return Treatment.Plain.FORWARD;
+        }
+
+        hasRetried = true;
+        return ERROR_OR_RESET;
+    }
+
+    void awaitRetry() throws Exception {
+        stage.waits.within(RETRY_WAIT, () -> hasRetried);
+    }
+
+    @Override
+    void release() {
+        isOver = true;
+    }
+
+    static final class Stop extends LastingFailure {
         Stop(Stage stage, SingleRecords records) {
             super(stage, records);
         }
@@ -72,7 +67,7 @@ final class LastingFailures {
     }
 
     /** Another instance leaves, so that the caller gets the partition of the failing record back. */
-    static final class Rebalance extends Outage {
+    static final class Rebalance extends LastingFailure {
         Rebalance(Stage stage, SingleRecords records) {
             super(stage, records);
         }

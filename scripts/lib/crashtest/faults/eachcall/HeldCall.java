@@ -12,29 +12,25 @@ import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.Stage;
 
-/** The trials in which a call waits in the proxy while other records are handled. */
-final class HeldCalls {
-    private HeldCalls() {}
+/** A trial in which a call waits in the proxy while other records are handled. */
+abstract class HeldCall extends Trial {
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
 
-    private abstract static class Held extends Trial {
-        private final CompletableFuture<Void> release = new CompletableFuture<>();
-
-        Held(Stage stage, SingleRecords records) {
-            super(stage, records);
-        }
-
-        @Override
-        public Treatment onHit(Call call) {
-            return new Treatment.Hold(release);
-        }
-
-        @Override
-        void release() {
-            release.complete(null);
-        }
+    HeldCall(Stage stage, SingleRecords records) {
+        super(stage, records);
     }
 
-    static final class Pause extends Held {
+    @Override
+    public Treatment onHit(Call call) {
+        return new Treatment.Hold(release);
+    }
+
+    @Override
+    void release() {
+        release.complete(null);
+    }
+
+    static final class Pause extends HeldCall {
         private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(15);
 
         private int joinsBefore;
@@ -94,7 +90,7 @@ final class HeldCalls {
         }
     }
 
-    static final class Overtaken extends Held {
+    static final class Overtaken extends HeldCall {
         /** These are likely to include records both in the held record's partition and in others. */
         private static final int FURTHER_RECORDS = 8;
 

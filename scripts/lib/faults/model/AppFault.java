@@ -35,7 +35,7 @@ public final class AppFault extends Fault {
     public final Kind kind;
 
     private AppFault(String name, Kind kind, Need... needs) {
-        super(name, Effect.CLIENT, needs);
+        super(name, kind.keyword, Effect.CLIENT, needs);
         this.kind = kind;
     }
 
@@ -47,11 +47,6 @@ public final class AppFault extends Fault {
     public static OptionalInt instanceOf(String target) {
         String number = target.substring(APP.length()).strip();
         return number.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(number));
-    }
-
-    @Override
-    public String keyword() {
-        return kind.keyword;
     }
 
     /** A node that the scenario has named "app" takes precedence. */

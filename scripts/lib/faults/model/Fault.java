@@ -80,17 +80,23 @@ public abstract class Fault {
     public final String name;
 
     public final Effect effect;
+    private final String keyword;
     private final Set<Need> needs;
 
     protected Fault(String name, Effect effect, Need... needs) {
+        this(name, name, effect, needs);
+    }
+
+    protected Fault(String name, String keyword, Effect effect, Need... needs) {
         this.name = name;
+        this.keyword = keyword;
         this.effect = effect;
         this.needs = Set.of(needs);
     }
 
     /** Returns the first word of the fault's line in a scenario. */
-    public String keyword() {
-        return name;
+    public final String keyword() {
+        return keyword;
     }
 
     public final boolean needs(Need need) {

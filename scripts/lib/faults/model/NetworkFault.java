@@ -13,18 +13,11 @@ public final class NetworkFault extends Fault {
     public static final Fault CUT = new NetworkFault("cut", "cut", Effect.PARTITION);
     public static final Fault SLOW_LINK = new NetworkFault("slow-link", "slow", Effect.SLOWDOWN);
 
-    private final String keyword;
     private final boolean isDelay;
 
     private NetworkFault(String name, String keyword, Effect effect) {
-        super(name, effect, Need.EMBEDDED_NODES, Need.LINKS);
-        this.keyword = keyword;
+        super(name, keyword, effect, Need.EMBEDDED_NODES, Need.LINKS);
         isDelay = effect == Effect.SLOWDOWN;
-    }
-
-    @Override
-    public String keyword() {
-        return keyword;
     }
 
     @Override

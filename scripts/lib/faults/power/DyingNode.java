@@ -7,16 +7,7 @@ import java.util.*;
 import scripts.lib.cluster.embedded.LocalNode;
 
 /** A node that loses its power, and what its disk does not have yet. */
-final class DyingNode {
-    private final LocalNode node;
-    private final Map<String, FlushPolicy> policies;
-
-    /** @param policies by topic */
-    DyingNode(LocalNode node, Map<String, FlushPolicy> policies) {
-        this.node = node;
-        this.policies = policies;
-    }
-
+record DyingNode(LocalNode node, Map<String, FlushPolicy> policiesByTopic) {
     /** Returns the ends of its partitions' logs that are lost. KRaft always flushes the metadata log. */
     List<DiskCut.End> unflushed(Instant death, Unsynced unsynced, boolean torn) throws IOException {
         Map<String, Long> recoveryPoints = recoveryPoints();
@@ -24,7 +15,8 @@ final class DyingNode {
         for (String partition : node.partitions()) {
             Path folder = node.data.resolve(partition);
             String topic = partition.substring(0, partition.lastIndexOf('-'));
-            FlushPolicy policy = policies.getOrDefault(topic, FlushPolicy.NONE).on(node);
+            FlushPolicy policy =
+                    policiesByTopic.getOrDefault(topic, FlushPolicy.NONE).on(node);
             var known = new UnsyncedLog.Death(death, recoveryPoints.getOrDefault(partition, 0L), policy);
             new UnsyncedLog(folder).lost(known, unsynced, torn).ifPresent(ends::add);
         }

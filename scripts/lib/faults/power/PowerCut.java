@@ -142,11 +142,7 @@ public final class PowerCut {
     private List<String> nodesOrRoles() {
         List<String> words = new ArrayList<>();
         for (String target : options.targets) {
-            if (target.startsWith(RACK)) {
-                words.addAll(nodesOf(target, cluster.shape()));
-            } else {
-                words.add(target);
-            }
+            words.addAll(target.startsWith(RACK) ? nodesOf(target, cluster.shape()) : List.of(target));
         }
         return words;
     }

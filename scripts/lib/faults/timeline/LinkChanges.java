@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.events.Event;
 
@@ -59,12 +60,8 @@ final class LinkChanges {
      */
     List<LinkFault> faults(Set<Integer> otherNodes) {
         List<LinkFault> faults = new ArrayList<>();
-        if (reported.isEmpty()) {
-            return faults;
-        }
-
-        Set<Integer> nodes = linkedNodes();
-        nodes.addAll(otherNodes);
+        Set<Integer> nodes = new HashSet<>(otherNodes);
+        reported.forEach(change -> Collections.addAll(nodes, change.link.from(), change.link.to()));
         List<Change> changes = actualChanges();
         Set<Link> cutLinks = new HashSet<>();
 
@@ -87,15 +84,6 @@ final class LinkChanges {
             }
         }
         return faults;
-    }
-
-    private Set<Integer> linkedNodes() {
-        Set<Integer> nodes = new TreeSet<>();
-        for (Change change : reported) {
-            nodes.add(change.link.from());
-            nodes.add(change.link.to());
-        }
-        return nodes;
     }
 
     /** Returns the changes in chronological order, without the events that only repeat the state of a link. */
@@ -133,17 +121,10 @@ final class LinkChanges {
 
     /** Returns the nodes whose links to all other nodes are cut in both directions. */
     private static SortedSet<Integer> isolatedNodes(Set<Link> cutLinks, Set<Integer> nodes) {
-        SortedSet<Integer> isolated = new TreeSet<>();
-        if (nodes.size() < MIN_NODES_FOR_ISOLATION) {
-            return isolated;
-        }
-
-        for (int node : nodes) {
-            if (cutLinks.containsAll(Link.between(node, nodes))) {
-                isolated.add(node);
-            }
-        }
-        return isolated;
+        return nodes.stream()
+                .filter(node -> nodes.size() >= MIN_NODES_FOR_ISOLATION)
+                .filter(node -> cutLinks.containsAll(Link.between(node, nodes)))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns the time when every link had left the state of {@code first}, or {@link LinkFault#NOT_HEALED}. */

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -39,31 +40,21 @@ public final class CrashReport extends RunReport {
 
         List<String> paragraphs = new ArrayList<>();
         result.remarks().findings().forEach(finding -> paragraphs.add(FindingTexts.toText(finding, this::wrap)));
-        result.remarks()
-                .log()
-                .filter(log -> !log.isEmpty())
-                .ifPresent(log -> paragraphs.add(ResultTexts.printable(log)));
+        result.remarks().log().map(ResultTexts::printable).ifPresent(paragraphs::add);
 
-        if (ResultTexts.table(result).size() > 1) {
-            paragraphs.add(table(result)
-                    + ResultTexts.describeOutputs(result)
-                            .map(counts -> "\n\n" + wrap(counts))
-                            .orElse(""));
+        if (!result.rows().isEmpty()) {
+            List<List<String>> rows = ResultTexts.table(result);
+            int noteColumn = rows.get(0).indexOf(ResultTexts.NOTE_HEADING);
+            paragraphs.add(table(rows, column -> column == 0 || column == noteColumn));
+            ResultTexts.describeOutputs(result).map(this::wrap).ifPresent(paragraphs::add);
         }
         for (Section section : result.sections()) {
-            List<List<String>> rows = section.table().stream()
-                    .map(row -> row.stream().map(Cli::printable).toList())
-                    .toList();
-            paragraphs.add(TextTable.of(rows, rows.get(0).size()).stripTrailing());
-            if (!section.legend().isEmpty()) {
-                paragraphs.add(section.legend().stream().map(this::wrap).collect(Collectors.joining("\n")));
-            }
+            paragraphs.add(table(section.table(), column -> true));
+            paragraphs.add(section.legend().stream().map(this::wrap).collect(Collectors.joining("\n")));
         }
         ResultTexts.examples(result, SHOWN_EXAMPLES)
                 .forEach((heading, examples) -> paragraphs.add(lines(heading + ":", examples)));
-        if (!result.remarks().notes().isEmpty()) {
-            paragraphs.add(result.remarks().notes().stream().map(this::wrap).collect(Collectors.joining("\n")));
-        }
+        paragraphs.add(result.remarks().notes().stream().map(this::wrap).collect(Collectors.joining("\n")));
 
         if (!result.remarks().untested().isEmpty()) {
             paragraphs.add("Not tested:"
@@ -71,16 +62,15 @@ public final class CrashReport extends RunReport {
         }
 
         paragraphs.add(ResultTexts.links(result, folder.file("report.html")) + "\n" + wrap(end.text()));
+        paragraphs.removeIf(String::isEmpty);
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
     }
 
-    private static String table(CrashResult result) {
-        List<List<String>> rows = ResultTexts.table(result).stream()
+    private static String table(List<List<String>> rows, IntPredicate isLeftAligned) {
+        List<List<String>> escaped = rows.stream()
                 .map(row -> row.stream().map(Cli::printable).toList())
                 .toList();
-        return TextTable.of(
-                        rows, column -> column == 0 || rows.get(0).get(column).equals(ResultTexts.NOTE_HEADING))
-                .stripTrailing();
+        return TextTable.of(escaped, isLeftAligned).stripTrailing();
     }
 
     private String indent(String sentence) {

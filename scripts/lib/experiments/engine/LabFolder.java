@@ -90,11 +90,6 @@ public final class LabFolder implements Closeable {
                 1, "Cannot write to the directory " + path + ": " + why + ". Choose another directory with --out.");
     }
 
-    /** Returns what others are told of the lab that writes here. */
-    String user() {
-        return "a lab that writes to " + absolute();
-    }
-
     public Path absolute() {
         return path.toAbsolutePath().normalize();
     }
@@ -127,7 +122,7 @@ public final class LabFolder implements Closeable {
     public Writer claim(Messages words) throws InterruptedException {
         try {
             Files.createDirectories(path);
-            lock = RunLock.take(path, "The directory " + path, user());
+            lock = RunLock.take(path, "The directory " + path, "a lab that writes to " + absolute());
             requireUnused(words); // another lab may have ended there just now
             OwnFiles.mark(
                     path, RUN, "lab", "if it has no ledger, the next lab run with the same --out replaces its files");

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeDetail;
 import scripts.lib.core.cli.Messages;
@@ -104,7 +103,11 @@ public final class ProbeMeaning {
         }
 
         if (!leaders.isEmpty()) text.add(words.text("probe.one", nodes(leaders)));
-        invisibleRecord().ifPresent(text::addAll);
+        answers.stream().filter(ProbeAnswer::isInvisible).findFirst().ifPresent(answer -> {
+            ProbeAnswer.Offsets offsets = answer.offsets();
+            text.add(words.text("probe.invisible", offsets.acknowledged(), offsets.highWatermark(), answer.node()));
+            describeAcksAllFailure().ifPresent(text::add);
+        });
         return text;
     }
 
@@ -125,15 +128,6 @@ public final class ProbeMeaning {
             }
         }
         return Optional.empty();
-    }
-
-    private Optional<List<String>> invisibleRecord() {
-        return answers.stream().filter(ProbeAnswer::isInvisible).findFirst().map(a -> {
-            ProbeAnswer.Offsets offsets = a.offsets();
-            String record = words.text("probe.invisible", offsets.acknowledged(), offsets.highWatermark(), a.node());
-            return Stream.concat(Stream.of(record), describeAcksAllFailure().stream())
-                    .toList();
-        });
     }
 
     private Optional<String> describeAcksAllFailure() {

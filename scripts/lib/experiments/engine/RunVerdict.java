@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.core.cli.Cli;
@@ -116,13 +115,12 @@ public abstract class RunVerdict {
         return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(json.asMap()) + "\n";
     }
 
-    private static Map<String, Object> fields(LabJournal.Step step) {
+    private static EventFields fields(LabJournal.Step step) {
         return new EventFields()
                 .with("title", step.title)
                 .with("complete", step.complete)
                 .with("tookMs", step.took.toMillis())
                 .with("waitedForKafkaMs", step.waited.toMillis())
-                .with("lines", step.lines)
-                .asMap();
+                .with("lines", step.lines);
     }
 }

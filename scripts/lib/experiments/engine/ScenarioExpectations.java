@@ -2,7 +2,6 @@ package scripts.lib.experiments.engine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.runtime.ClusterWatch;
@@ -24,12 +23,11 @@ public final class ScenarioExpectations {
             return isMet ? observation : (observation + " " + explanation).strip();
         }
 
-        Map<String, Object> fields() {
+        EventFields fields() {
             return new EventFields()
                     .with("condition", condition)
                     .with("met", isMet)
-                    .with("text", describe())
-                    .asMap();
+                    .with("text", describe());
         }
     }
 

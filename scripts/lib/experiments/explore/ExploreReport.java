@@ -21,6 +21,9 @@ final class ExploreReport {
     /** A failure, and the files that describe it. */
     private record Failure(int scheduleNumber, TrialResult result, Path directory) {}
 
+    private record ScheduleEvent(
+            int number, List<String> faults, String verdict, long acknowledged, long lost, long ms) {}
+
     private static final String JUNIT_CLASS = "explore";
 
     private final Cli.Common common;
@@ -78,20 +81,10 @@ final class ExploreReport {
 
         String faults = String.join(", ", schedule.kinds());
         print("explore.schedule", number, faults, describe(result), Math.max(0, timeLeft.toSeconds()));
-        common.emit(
-                "schedule",
-                "number",
-                number,
-                "faults",
-                schedule.kinds(),
-                "verdict",
-                result.verdict(),
-                "acknowledged",
-                result.acknowledged(),
-                "lost",
-                result.lost(),
-                "ms",
-                result.took().toMillis());
+        long tookMs = result.took().toMillis();
+        var event = new ScheduleEvent(
+                number, schedule.kinds(), result.verdict(), result.acknowledged(), result.lost(), tookMs);
+        common.emit("schedule", event);
 
         JUnitReport.TestCase testCase = new JUnitReport.TestCase(JUNIT_CLASS, "schedule " + number);
         List<String> paragraphs = new ArrayList<>(List.of(result.text()));

@@ -72,9 +72,4 @@ public record FaultKind(
     boolean awaitsRequests() {
         return !affectsCluster() && !(fault instanceof RequestFault);
     }
-
-    @Override
-    public String toString() {
-        return name;
-    }
 }

@@ -84,7 +84,7 @@ public record Schedule(List<Fault> faults) {
     }
 
     List<String> kinds() {
-        return faults.stream().map(fault -> fault.kind.toString()).toList();
+        return faults.stream().map(fault -> fault.kind.name()).toList();
     }
 
     /** Returns the lines of an equivalent scenario. */

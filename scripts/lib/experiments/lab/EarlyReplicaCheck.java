@@ -13,22 +13,16 @@ import scripts.lib.core.cli.Daemons;
  * the comparison is repeated in its own step, because a follower may have caught up in the meantime.
  */
 final class EarlyReplicaCheck implements AutoCloseable {
-    private final FutureTask<ReplicaVerdict> comparison;
-    private boolean isStarted;
+    private FutureTask<ReplicaVerdict> comparison;
 
-    EarlyReplicaCheck(Callable<ReplicaVerdict> compare) {
+    void start(Callable<ReplicaVerdict> compare) {
         comparison = new FutureTask<>(compare);
-    }
-
-    void start() {
-        isStarted = true;
-
         Daemons.start("check-replicas", comparison);
     }
 
     /** Waits for the comparison, and returns its verdict if all replicas matched. */
     Optional<ReplicaVerdict> awaitPass() throws InterruptedException {
-        if (!isStarted) {
+        if (comparison == null) {
             return Optional.empty();
         }
 
@@ -42,6 +36,8 @@ final class EarlyReplicaCheck implements AutoCloseable {
 
     @Override
     public void close() {
-        comparison.cancel(true);
+        if (comparison != null) {
+            comparison.cancel(true);
+        }
     }
 }

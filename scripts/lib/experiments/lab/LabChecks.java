@@ -1,14 +1,12 @@
 package scripts.lib.experiments.lab;
 
 import java.io.File;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
-import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.LoadVerdict;
@@ -27,28 +25,26 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.Experiment;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.workload.UserGroup;
 
 /** The last steps of the lab: whether each acknowledged record is there, and whether it was processed. */
 public final class LabChecks {
+    private static final List<String> COMPARED_TOPICS = List.of(LabLoadTest.TOPIC, LabProducer.TOPIC);
+
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final LabFolder folder;
     private final LabVerdict verdict;
     private final ReportedStoredStep word;
     private final ReportedProcessedStep processed;
-    private EarlyReplicaCheck early;
+    private final EarlyReplicaCheck early = new EarlyReplicaCheck();
 
     /** @param verdict gets what the checks find */
     public LabChecks(
-            ExperimentCluster cluster,
-            LabJournal journal,
-            LabFolder folder,
-            LabVerdict verdict,
-            ReportedStoredStep word,
-            ReportedProcessedStep processed) {
-        this.cluster = cluster;
-        this.journal = journal;
+            Rig rig, LabFolder folder, LabVerdict verdict, ReportedStoredStep word, ReportedProcessedStep processed) {
+        cluster = rig.cluster();
+        journal = rig.journal();
         this.folder = folder;
         this.verdict = verdict;
         this.word = word;
@@ -57,12 +53,7 @@ public final class LabChecks {
 
     /** Returns the checks in the order in which they run. */
     List<Experiment.Check> all(
-            LabProducer producer,
-            LabConsumers consumers,
-            LabTransactions transactions,
-            LabSurvivor survivor,
-            List<String> topics) {
-        early = earlyReplicaCheck(topics);
+            LabProducer producer, LabConsumers consumers, LabTransactions transactions, LabSurvivor survivor) {
         return List.of(
                 consumers::end,
                 this::startIfEmbedded,
@@ -72,7 +63,7 @@ public final class LabChecks {
                 () -> transactions.check(connection("check-delivery"), verdict),
                 () -> checkConsumers(consumers),
                 this::checkLoad,
-                () -> checkReplicas(topics),
+                this::checkReplicas,
                 producer.wireFaults::requireEffect,
                 () -> Stream.of(producer.failure(), consumers.failure())
                         .flatMap(Optional::stream)
@@ -81,21 +72,15 @@ public final class LabChecks {
 
     /** Cancels the work that the checks do in the background. */
     void close() {
-        if (early != null) {
-            early.close();
-        }
+        early.close();
     }
 
     /** Only embedded nodes have disks that can be read without slowing the brokers down. */
     private void startIfEmbedded() {
         if (cluster instanceof ProcessCluster) {
-            early.start();
+            Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
+            early.start(new ReplicaCheck(silent, COMPARED_TOPICS, cluster.settings.dataDir())::compareAll);
         }
-    }
-
-    private EarlyReplicaCheck earlyReplicaCheck(List<String> topics) {
-        Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
-        return new EarlyReplicaCheck(new ReplicaCheck(silent, topics, cluster.settings.dataDir())::compareAll);
     }
 
     private void checkDelivery(LabProducer producer) throws Exception {
@@ -105,32 +90,30 @@ public final class LabChecks {
                 new LabDelivery(producer.client.check(connection("check-delivery"), journal.powerCuts.worst()));
         for (DeliveryVerdict topic : delivery.verdicts()) topic.requireNotInterrupted();
         verdict.delivery = delivery;
-        verdict.acks = producer.acks;
         if (verdict.program.isPresent()) verdict.sent = withOutcomes(verdict.sent, delivery.worst());
         for (DeliveryVerdict topic : delivery.verdicts()) {
-            String name = delivery.verdicts().size() == 1 ? "" : topic.topic() + ": ";
-            journal.line(name + counts(topic));
+            journal.line(delivery.topicPrefix(topic) + counts(topic));
         }
         if (verdict.program.isPresent()) {
-            checkTransactions("ledger.jsonl");
-            reportUnchecked("ledger.jsonl");
+            checkOtherTraffic("ledger.jsonl");
         }
         journal.end(meaning(delivery));
-        List<ConsumerVerdict> readers = producer.client.checkGroups(connection("check-delivery"));
-        if (readers.isEmpty()) return;
-        verdict.readers = new LabGroupResult(readers);
+
+        // The user's producer may consume records too.
+        if (verdict.program.isPresent()) {
+            var readers = DeliveryCheck.checkGroups(connection("check-delivery"), List.of(file("ledger.jsonl")));
+            verdict.readers = readers.isEmpty() ? null : new LabGroupResult(readers);
+        }
     }
 
-    private void reportUnchecked(String ledgerName) throws IOException {
+    /** Checks the transactions of the user's program, and reports the traffic that no check covers. */
+    private void checkOtherTraffic(String ledgerName) throws Exception {
+        LabTransactions.checkLedger(connection("check-delivery"), journal, folder.file(ledgerName), verdict);
+
         List<String> sentences =
                 UncheckedTraffic.report(connection("check-delivery"), List.of(file(ledgerName)), journal.words);
         sentences.forEach(journal::line);
         verdict.unchecked.addAll(sentences);
-    }
-
-    /** The user's programs may use transactions. */
-    private void checkTransactions(String ledgerName) throws Exception {
-        LabTransactions.checkLedger(connection("check-delivery"), journal, folder.file(ledgerName), verdict);
     }
 
     private String counts(DeliveryVerdict delivery) {
@@ -215,8 +198,7 @@ public final class LabChecks {
             }
         }
         verdict.group = new LabGroupResult(verdicts);
-        checkTransactions("consumers.jsonl");
-        reportUnchecked("consumers.jsonl");
+        checkOtherTraffic("consumers.jsonl");
         String meaning = journal.text("check-group." + verdict.group.explanationKey());
         journal.end((meaning + " " + verdict.group.describeFailureCauses(journal.words)).strip());
     }
@@ -243,16 +225,15 @@ public final class LabChecks {
         journal.end((meaning + " " + verdict.describeCauses(load.reasons(), journal.words)).strip());
     }
 
-    /** Compares the replicas of these topics. */
-    private void checkReplicas(List<String> topics) throws Exception {
-        String command = "check-replicas --topic " + String.join(" --topic ", topics);
+    private void checkReplicas() throws Exception {
+        String command = "check-replicas --topic " + String.join(" --topic ", COMPARED_TOPICS);
         journal.begin(journal.text("check-replicas.title"), command);
         journal.ask("check-replicas.question");
         Cli.Common common = connection("check-replicas");
         Optional<ReplicaVerdict> passed = early.awaitPass();
         ReplicaVerdict replicas = passed.isPresent()
                 ? ReplicaCheck.emit(passed.get(), common)
-                : new ReplicaCheck(common, topics, cluster.settings.dataDir()).run();
+                : new ReplicaCheck(common, COMPARED_TOPICS, cluster.settings.dataDir()).run();
         verdict.replicas = replicas;
         replicas.findings().forEach(finding -> journal.line(finding.sentence()));
         journal.say("check-replicas.counts", replicas.same(), replicas.replicas());

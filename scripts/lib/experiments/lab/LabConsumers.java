@@ -17,6 +17,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.OwnRoles;
 import scripts.lib.experiments.engine.Reading;
+import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInGroup;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -47,17 +48,11 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     private Map<TopicPartition, Long> startOffsets = Map.of();
 
     /** @param program the user's own, or null */
-    public LabConsumers(
-            ExperimentCluster cluster,
-            LabJournal journal,
-            String topic,
-            ProgramCommand program,
-            Path ledger,
-            ExecutorService background) {
-        this.cluster = cluster;
+    public LabConsumers(Rig rig, String topic, ProgramCommand program, Path ledger, ExecutorService background) {
+        cluster = rig.cluster();
+        journal = rig.journal();
         this.ledger = ledger;
         this.background = background;
-        this.journal = journal;
         this.topic = topic;
         this.program = program;
     }
@@ -166,7 +161,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         journal.begin(journal.text("program-group.stop"), "kill -TERM");
         journal.ask("program-group.stop-question");
         boolean isCaughtUp = watched.awaitCaughtUp();
-        Optional<ProgramExit> end = watched.unexpectedExit();
+        Optional<ProgramExit> end = watched.program().unexpectedExit();
         if (end.isPresent()) {
             failure = journal.text(
                     "program-group.ended",

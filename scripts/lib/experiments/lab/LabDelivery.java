@@ -28,10 +28,6 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         return worst().verdict().equals("fail");
     }
 
-    long count(Anomaly anomaly) {
-        return verdicts.stream().mapToLong(verdict -> verdict.count(anomaly)).sum();
-    }
-
     /** Returns the reasons why the check is inconclusive, each prefixed with its topic. */
     List<String> incompleteReasons() {
         return verdicts.stream()
@@ -67,7 +63,7 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
                 .collect(Collectors.joining(" "));
     }
 
-    private String topicPrefix(DeliveryVerdict verdict) {
+    String topicPrefix(DeliveryVerdict verdict) {
         return verdicts.size() == 1 ? "" : verdict.topic() + ": ";
     }
 

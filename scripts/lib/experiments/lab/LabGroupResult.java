@@ -2,6 +2,7 @@ package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ReportedAnomaly;
@@ -42,11 +43,13 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
         return verdict().equals("fail");
     }
 
+    private Stream<? extends Verdict<?>> failed() {
+        return verdicts.stream().filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL);
+    }
+
     /** Appends the command that repeats the failed check, unless that check also needs the program's output. */
     String withAdvice(String failure, Messages messages, Path ledger, CheckAdvice advice) {
-        boolean needsOutput = verdicts.stream()
-                .filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL)
-                .allMatch(ReportedVerdict.class::isInstance);
+        boolean needsOutput = failed().allMatch(ReportedVerdict.class::isInstance);
         if (needsOutput) {
             return failure;
         }
@@ -57,9 +60,7 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
 
     /** Returns the key suffix of the message that explains the result in the notebook. */
     String explanationKey() {
-        boolean hasOnlyOutputFailed = verdicts.stream()
-                .filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL)
-                .allMatch(DeliveryVerdict.class::isInstance);
+        boolean hasOnlyOutputFailed = failed().allMatch(DeliveryVerdict.class::isInstance);
         if (hasFailed() && hasOnlyOutputFailed) {
             return OUTPUT_KEY;
         }
@@ -72,10 +73,7 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
             return ALL_REPORTED_KEY;
         }
 
-        var otherVerdicts = verdicts.stream()
-                .filter(verdict -> !(verdict instanceof ReportedVerdict || verdict instanceof DeliveryVerdict))
-                .toList();
-        if (Verdict.worst(otherVerdicts) == Verdict.Result.FAIL) {
+        if (!failed().allMatch(verdict -> verdict instanceof ReportedVerdict || verdict instanceof DeliveryVerdict)) {
             return "fail";
         }
 

@@ -14,6 +14,8 @@ import scripts.lib.experiments.engine.LabJournal;
 
 /** Runs the lab's load test step, with the options of the original lab. */
 public final class LabLoadTest {
+    static final String TOPIC = "test_topic";
+
     private static final int UNTHROTTLED = -1;
     private static final int RECORD_BYTES = 1000;
     private static final List<String> PRODUCER_PROPERTIES = List.of("batch.size=16384", "acks=1", "linger.ms=50");
@@ -33,14 +35,14 @@ public final class LabLoadTest {
         this.folder = folder;
     }
 
-    public void run(String topic, long records) throws Exception {
-        String options = "--topic " + topic + " --num-records " + records + " --throughput " + UNTHROTTLED
+    public void run(long records) throws Exception {
+        String options = "--topic " + TOPIC + " --num-records " + records + " --throughput " + UNTHROTTLED
                 + " --record-size " + RECORD_BYTES + " --command-property " + String.join(" ", PRODUCER_PROPERTIES);
         journal.begin(
                 journal.text("load.title"), "perf " + options + " --hdr-log " + LATENCY_LOG + " --ledger " + LEDGER);
         journal.ask("load.question");
 
-        PerfTest.Summary summary = send(topic, records);
+        PerfTest.Summary summary = send(records);
         journal.line(PerfTest.Formats.summaryLine(summary, ""));
         if (summary.failed() > 0) {
             journal.say("load.failed", summary.failed());
@@ -53,13 +55,13 @@ public final class LabLoadTest {
         journal.end(journal.text("load.means", summary.recordsPerSec(), summary.mbPerSec()));
     }
 
-    private PerfTest.Summary send(String topic, long records) throws Exception {
+    private PerfTest.Summary send(long records) throws Exception {
         Cli.Common connection = cluster.connection("perf", cluster.common.err, journal::record);
         PerfTest.Clients clients = connection.clients(PerfTest.Clients::new);
         clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
         ClientHints.checkSpelling(clients.properties(), connection::say);
 
-        PerfTest.Settings settings = settings(topic, records);
+        PerfTest.Settings settings = settings(records);
         var events = new PerfTest.Events(clients, connection.options.commandConfig, settings.pace(), connection::say) {
             @Override
             protected void emit(String type, Map<String, Object> fields) {
@@ -79,12 +81,12 @@ public final class LabLoadTest {
         return summary;
     }
 
-    private PerfTest.Settings settings(String topic, long records) {
+    private PerfTest.Settings settings(long records) {
         var recording = new PerfTest.Recording(
                 PerfTest.Recording.DEFAULT.interval(),
                 Optional.of(folder.file(LATENCY_LOG)),
                 Optional.of(folder.file(LEDGER)));
         var pace = new PerfTest.Pace(UNTHROTTLED, records, PerfTest.Pace.FOREVER, 0, Optional.empty());
-        return new PerfTest.Settings(PerfTest.Workload.of(topic, RECORD_BYTES), pace, recording);
+        return new PerfTest.Settings(PerfTest.Workload.of(TOPIC, RECORD_BYTES), pace, recording);
     }
 }

@@ -33,7 +33,6 @@ public final class LabMystery {
     private final Cli.Common common;
     private final MysteryFacts facts;
     private final MysteryAnswers answers;
-    private Supplier<Backlog> backlog = () -> Backlog.NONE;
     private boolean hasAskedQuestions;
 
     public LabMystery(MysteryFault fault, LabJournal journal, Cli.Common common) {
@@ -42,11 +41,6 @@ public final class LabMystery {
         facts = new MysteryFacts(fault);
         answers = new MysteryAnswers(journal.words);
         journal.listen(facts::accept);
-    }
-
-    /** Makes the line for each second also count the writes that are still waiting. */
-    public void showBacklog(Supplier<Backlog> producerBacklog) {
-        backlog = producerBacklog;
     }
 
     /** Builds the scenario for a drawn fault. Throws {@link Cli.Exit} unless the cluster has three combined nodes. */
@@ -63,19 +57,19 @@ public final class LabMystery {
     }
 
     /** Injects the fault, shows its effect on the clients, reads the student's answers, and restores the cluster. */
-    public void play(ScenarioRun run, ExperimentCluster cluster, InputStream answerInput) throws Exception {
-        PrintWriter out = out();
-        printIndented(out, journal.text("mystery.begins"));
-        printIndented(out, journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.options.bootstrapServer));
-        out.println();
+    public void play(ScenarioRun run, ExperimentCluster cluster, Supplier<Backlog> backlog, InputStream answerInput)
+            throws Exception {
+        printIndented(journal.text("mystery.begins"));
+        printIndented(journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.options.bootstrapServer));
+        out().println();
 
         cluster.silence();
         journal.hide();
         try (HiddenFaults hidden = hideFaults(cluster)) {
-            runWhileShowingRates(run, out);
+            runWhileShowingRates(run, backlog);
             askQuestions(answerInput, cluster.roles().nodes());
-            out.println();
-            printIndented(out, journal.text("mystery.revealed"));
+            out().println();
+            printIndented(journal.text("mystery.revealed"));
         } finally {
             journal.reveal();
         }
@@ -91,7 +85,7 @@ public final class LabMystery {
 
     void askQuestions(InputStream answerInput, Collection<Integer> nodeIds) throws InterruptedException {
         out().println();
-        printIndented(out(), journal.text("mystery.questions"));
+        printIndented(journal.text("mystery.questions"));
 
         // On a terminal, the lab's writers hold text back until its line ends, so the prompt uses the original stream.
         CommandLine commandLine = common.spec.commandLine();
@@ -105,7 +99,7 @@ public final class LabMystery {
                 .filter(GradedAnswer::isGraded)
                 .toList();
         out().println();
-        printIndented(out(), journal.text("mystery.so-far", countRight(graded), graded.size()));
+        printIndented(journal.text("mystery.so-far", countRight(graded), graded.size()));
     }
 
     /** Hides the fault from the status commands. Returns null if the cluster has no local data directory. */
@@ -115,8 +109,8 @@ public final class LabMystery {
                 : new HiddenFaults(cluster.dataDir().get());
     }
 
-    private void runWhileShowingRates(ScenarioRun run, PrintWriter out) throws Exception {
-        try (MysteryRates rates = new MysteryRates(out, journal.words, backlog)) {
+    private void runWhileShowingRates(ScenarioRun run, Supplier<Backlog> backlog) throws Exception {
+        try (MysteryRates rates = new MysteryRates(out(), journal.words, backlog)) {
             journal.listen(rates::accept);
             rates.start();
             run.carryOut();
@@ -124,8 +118,8 @@ public final class LabMystery {
         }
     }
 
-    private static void printIndented(PrintWriter out, String text) {
-        out.println("   " + Invocation.adapt(text));
+    private void printIndented(String text) {
+        out().println("   " + Invocation.adapt(text));
     }
 
     /** Runs the lab step that grades the answers, and stores the graded answers in the verdict. */

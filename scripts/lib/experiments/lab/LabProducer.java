@@ -12,40 +12,36 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
-import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.workload.AckHistory;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.ProgramCommand;
-import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
 import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
-public final class LabProducer implements Workload, Writing, RequestFault.Proxied, StepListener {
+public final class LabProducer implements Workload, Writing, RequestFault.Proxied {
+    static final String TOPIC = "critical_data";
+
     /**
      * @param program the user's producer, or null for the built-in one
      * @param isWitnessed whether the scenario injects wire faults into the producer's traffic
      */
-    record Config(String topic, ProgramCommand program, double rate, String acks, boolean isWitnessed) {}
+    record Config(ProgramCommand program, double rate, String acks, boolean isWitnessed) {}
 
     private final ExperimentCluster cluster;
     private final LabJournal journal;
-    private final String topic;
-    private final ProgramCommand program;
     private final Config config;
     private final Path ledger;
     private final ExecutorService background;
-    private final AckHistory ackHistory;
+    private final AckHistory ackHistory = new AckHistory(TOPIC);
     final ScenarioWireFaults wireFaults;
     private volatile int sendErrors;
     private boolean isEndSaid;
-    /** Of the lab's own. */
-    final String acks;
     /** Is there as soon as its step begins. */
     ProducingClient client;
 
@@ -55,14 +51,10 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     LabProducer(Rig rig, Config config, Path ledger, ExecutorService background) {
         cluster = rig.cluster();
         journal = rig.journal();
-        topic = config.topic;
-        program = config.program;
-        acks = config.acks;
         this.config = config;
         this.ledger = ledger;
         this.background = background;
         wireFaults = new ScenarioWireFaults(journal);
-        ackHistory = new AckHistory(topic);
         journal.listen(ackHistory::accept);
         journal.listen(this::seen);
     }
@@ -73,7 +65,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     @Override
     public void start() throws Exception {
-        if (program == null) {
+        if (config.program == null) {
             beginOwn();
         } else {
             beginProgram();
@@ -82,13 +74,13 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     private void beginOwn() throws Exception {
         double rate = config.rate;
-        boolean isSafe = acks.equals("all");
-        String options = "--rate " + LabJournal.plain(rate) + (isSafe ? "" : " --acks " + acks);
+        boolean isSafe = config.acks.equals("all");
+        String options = "--rate " + LabJournal.plain(rate) + (isSafe ? "" : " --acks " + config.acks);
         String command = "resilient-producer " + options + " --ledger ledger.jsonl";
         journal.begin(journal.text("producer.title"), command);
         journal.ask("producer.question");
         BuiltInProducer own = new BuiltInProducer(
-                cluster, new BuiltInProducer.Load(topic, rate, ledger, acks, isSafe, config.isWitnessed));
+                cluster, new BuiltInProducer.Load(TOPIC, rate, ledger, config.acks, isSafe, config.isWitnessed));
         own.runId = journal.identity.runId();
         client = own;
         client.start(background);
@@ -98,11 +90,11 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     }
 
     private void beginProgram() throws Exception {
-        journal.begin(journal.text("program.title"), program.shown());
+        journal.begin(journal.text("program.title"), config.program.shown());
         journal.ask("program.question");
-        client = new UserProducer(cluster, program, topic, ledger, ledger.resolveSibling("producer.log"));
+        client = new UserProducer(cluster, config.program, TOPIC, ledger, ledger.resolveSibling("producer.log"));
         client.start(background);
-        journal.say("program.writes", client.partitions(), topic, client.acknowledged());
+        journal.say("program.writes", client.partitions(), TOPIC, client.acknowledged());
         journal.line(report().orElseThrow().describeSettings());
         journal.end(journal.text("program.means"));
     }
@@ -120,7 +112,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     @Override
     public void stop() throws Exception {
-        String command = program == null ? "Ctrl-C" : "kill -TERM";
+        String command = config.program == null ? "Ctrl-C" : "kill -TERM";
         journal.begin(journal.text("stop.title"), command);
         journal.ask("stop.question");
         sayEnd();
@@ -128,7 +120,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         wireFaults.stop();
         ResilientProducer.Summary sent = client.stop();
         wireFaults.evaluate();
-        if (program == null) {
+        if (config.program == null) {
             journal.say("stop.sent", sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate());
         } else {
             journal.say("program.stopped", sent.acknowledged(), sent.errors());
@@ -169,19 +161,13 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     /** Returns why a producer of the user's own did not get through, if so. */
     public Optional<String> failure() {
-        return report().flatMap(ProgramReport::exit)
-                .filter(ProgramExit::isFailure)
+        return report().flatMap(ProgramReport::failure)
                 .map(end -> journal.text("program.ended", end.at(), end.code(), end.output()));
     }
 
     /** Returns what is known of the user's own producer, if it is one. */
     public Optional<ProgramReport> report() {
         return client.report();
-    }
-
-    /** Returns the writes that are waiting for an acknowledgement. */
-    public ResilientProducer.Backlog backlog() {
-        return client.backlog();
     }
 
     @Override
@@ -191,7 +177,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     @Override
     public void reportLongestStall() {
-        String key = program == null ? "producer.gap" : "program.gap";
+        String key = config.program == null ? "producer.gap" : "program.gap";
         journal.detail(journal.text(key, LabJournal.seconds(client.longestGap()), sendErrors));
     }
 }

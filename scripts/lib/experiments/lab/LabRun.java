@@ -60,8 +60,8 @@ public final class LabRun extends RecordedRun {
                     "consumers.log"),
             List.of("notebook.md", "notebook.ipynb"));
 
-    private static final String LOAD = "test_topic";
-    private static final String CRITICAL = "critical_data";
+    private static final String LOAD = LabLoadTest.TOPIC;
+    private static final String CRITICAL = LabProducer.TOPIC;
     private static final String PROBED = "probe_topic";
     private static final List<String> TOPICS = List.of(LOAD, CRITICAL, PROBED, TransactionalProducer.TOPIC);
     private static final int PARTITIONS = 8;
@@ -83,7 +83,7 @@ public final class LabRun extends RecordedRun {
     private final Path dataDir;
     private final InputStream answers;
     private final boolean isTrial;
-    private final LabVerdict verdict = new LabVerdict(CRITICAL, LOAD);
+    private final LabVerdict verdict = new LabVerdict();
 
     private KillNode.RuntimeKind runtime;
     private LabScenario scenario;
@@ -270,8 +270,8 @@ public final class LabRun extends RecordedRun {
 
     private void prepareWorkloads(ProgramCommand userProducer, ProgramCommand userGroup) {
         String usualAcks = riddle != null && userProducer == null ? riddle.acks() : "all";
-        String acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
-        var config = new LabProducer.Config(CRITICAL, userProducer, choice.rate, acks, scenario.needsWitness());
+        verdict.acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
+        var config = new LabProducer.Config(userProducer, choice.rate, verdict.acks, scenario.needsWitness());
         producer = new LabProducer(rig, config, folder.file("ledger.jsonl"), background);
         producer.onStop = sent -> {
             verdict.sent = sent;
@@ -279,7 +279,7 @@ public final class LabRun extends RecordedRun {
             screen.writesEnd();
         };
 
-        consumers = new LabConsumers(cluster, journal, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
+        consumers = new LabConsumers(rig, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
         consumers.usesProcesses = !isTrial;
         transactions = new LabTransactions(cluster, journal, folder);
     }
@@ -310,15 +310,13 @@ public final class LabRun extends RecordedRun {
         verdict.checkAdvice = isClusterLeft() && !isTrial ? CheckAdvice.SHOWN : CheckAdvice.OMITTED;
         createTopics();
         rig.watch().pollRarely();
-        new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
+        new LabLoadTest(cluster, journal, folder).run(choice.records);
         rig.watch().pollClosely();
 
         consumers.leaveOutEarlierRecords();
-        ReportedStoredStep stored = new ReportedStoredStep(choice, journal);
-        stored.start(cluster);
+        ReportedStoredStep stored = new ReportedStoredStep(choice, journal, cluster.common);
         ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
-        processed.start();
-        checks = new LabChecks(cluster, journal, folder, verdict, stored, processed);
+        checks = new LabChecks(rig, folder, verdict, stored, processed);
     }
 
     private void createTopics() throws Exception {
@@ -381,12 +379,11 @@ public final class LabRun extends RecordedRun {
         // The status lines would reveal the fault.
         screen.close();
         mystery = new LabMystery(riddle.fault(), journal, common);
-        mystery.showBacklog(producer::backlog);
-        mystery.play(run, cluster, answers);
+        mystery.play(run, cluster, producer.client::backlog, answers);
     }
 
     private void playWithEvidence(ScenarioRun run) throws Exception {
-        evidence = new ScenarioEvidence(rig, scenario, CRITICAL);
+        evidence = new ScenarioEvidence(rig, scenario);
         evidence.start();
         try {
             super.play(run);
@@ -397,7 +394,7 @@ public final class LabRun extends RecordedRun {
 
     @Override
     public List<Check> checks() {
-        return checks.all(producer, consumers, transactions, survivor, List.of(LOAD, CRITICAL));
+        return checks.all(producer, consumers, transactions, survivor);
     }
 
     @Override

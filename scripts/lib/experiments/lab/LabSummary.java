@@ -1,10 +1,11 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.analysis.report.Incident;
@@ -33,13 +34,10 @@ final class LabSummary {
 
     /** Each paragraph ends with an empty line. */
     String text(List<String> checkResults) {
-        List<String> paragraphs = new ArrayList<>();
-        for (List<String> lines : List.of(checkResults, chart.writeLines(), chart.consumerLines())) {
-            if (!lines.isEmpty()) {
-                paragraphs.add(INDENT + String.join("\n" + INDENT, lines) + "\n\n");
-            }
-        }
-        return String.join("", paragraphs);
+        return Stream.of(checkResults, chart.writeLines(), chart.consumerLines())
+                .filter(lines -> !lines.isEmpty())
+                .map(lines -> INDENT + String.join("\n" + INDENT, lines) + "\n\n")
+                .collect(Collectors.joining());
     }
 
     /** Returns the line that replaces the chart if the output isn't a terminal. */

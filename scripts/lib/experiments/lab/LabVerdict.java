@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import scripts.ResilientProducer;
@@ -37,8 +36,6 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /** What the checks of an experiment come to: the exit code, the last line, and verdict.json. */
 public final class LabVerdict extends RunVerdict {
-    private final String topic;
-    private final String loadTopic;
     /** What has not been checked, or sent, is null. */
     public ResilientProducer.Summary sent;
     /** The user's own producer, if it was one. */
@@ -76,12 +73,6 @@ public final class LabVerdict extends RunVerdict {
 
     /** What was answered about a mystery; empty if there was none. */
     List<MysteryAnswers.GradedAnswer> answers = List.of();
-
-    /** @param topic that the producer writes to; a program of the user's own may have lost records of another */
-    public LabVerdict(String topic, String loadTopic) {
-        this.topic = topic;
-        this.loadTopic = loadTopic;
-    }
 
     /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
     @Override
@@ -278,18 +269,19 @@ public final class LabVerdict extends RunVerdict {
     }
 
     private List<JUnitReport.TestCase> questions() {
-        List<JUnitReport.TestCase> questions = new ArrayList<>(DeliveryTestCases.forProducer("producer", topic));
+        List<JUnitReport.TestCase> questions =
+                new ArrayList<>(DeliveryTestCases.forProducer("producer", LabProducer.TOPIC));
         questions.addAll(JUnitReport.testCases(
                 subjectOfGroup(),
                 isGroupOwn ? EnumSet.allOf(ConsumerAnomaly.class) : EnumSet.allOf(ProcessingAnomaly.class)));
-        questions.addAll(DeliveryTestCases.forLoad("load", loadTopic));
+        questions.addAll(DeliveryTestCases.forLoad("load", LabLoadTest.TOPIC));
         questions.add(ReplicaVerdict.QUESTION);
         return questions;
     }
 
     /** Returns what the group's questions are asked of: it has another name on a cluster where a lab has run before. */
     private String subjectOfGroup() {
-        return JUnitReport.classNameFor("group", topic) + "." + LabConsumers.GROUP;
+        return JUnitReport.classNameFor("group", LabProducer.TOPIC) + "." + LabConsumers.GROUP;
     }
 
     private void addOfGroup(JUnitReport junit, Verdict<?> verdict) {
@@ -328,9 +320,9 @@ public final class LabVerdict extends RunVerdict {
         if (replicas != null) json.with("replicas", replicas.replicas()).with("sameReplicas", replicas.same());
     }
 
-    private Map<String, Object> loadFields(Messages words) {
+    private EventFields loadFields(Messages words) {
         EventFields fields = new EventFields()
-                .with("topic", loadTopic)
+                .with("topic", LabLoadTest.TOPIC)
                 .with("acks", "1")
                 .with("verdict", load.verdict())
                 .with("acknowledged", load.counts().acknowledged())
@@ -338,6 +330,6 @@ public final class LabVerdict extends RunVerdict {
         load.outcome().findings().counts().forEach((anomaly, n) -> {
             if (n > 0 || anomaly == Anomaly.LOST) fields.with(anomaly.field(), n);
         });
-        return fields.with("reasons", advice().fields(load.reasons(), words)).asMap();
+        return fields.with("reasons", advice().fields(load.reasons(), words));
     }
 }

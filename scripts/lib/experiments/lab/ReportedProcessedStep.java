@@ -29,24 +29,20 @@ public final class ReportedProcessedStep {
     private final LabFolder directory;
     private OutputFollower follower;
 
-    public ReportedProcessedStep(LabOptions options, LabFolder directory) {
+    /**
+     * Starts following the consumers' output. Create the step before they start, because output buffering can only be
+     * detected while the file is being written.
+     */
+    public ReportedProcessedStep(LabOptions options, LabFolder directory) throws IOException {
         reported = options.processedOption.newCollector(options.guarantee.value).orElse(null);
         guarantee = options.guarantee.value;
         recordId = options.storedOptions.recordId();
         this.directory = directory;
-    }
 
-    /**
-     * Starts following the consumers' output. Call this before they start, because output buffering can only be
-     * detected while the file is being written.
-     */
-    public void start() throws IOException {
-        if (reported == null) {
-            return;
+        if (reported != null) {
+            follower = new OutputFollower(List.of(reported));
+            follower.followLog(directory.file("consumers.log"));
         }
-
-        follower = new OutputFollower(List.of(reported));
-        follower.followLog(directory.file("consumers.log"));
     }
 
     /**
@@ -62,7 +58,7 @@ public final class ReportedProcessedStep {
         }
 
         follower.finish(common.options.timeout.toMillis());
-        if (group.hadSeveralProcesses()) {
+        if (group.program().hadSeveralProcesses()) {
             follower.recordSeveralWriters();
         }
 

@@ -10,7 +10,6 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.reported.StoredOptions;
-import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.engine.LabFolder;
@@ -24,19 +23,14 @@ public final class ReportedStoredStep {
     private final StoredOptions options;
     private final Guarantee guarantee;
     private final LabJournal journal;
-    private EndOffsets initialEndOffsets;
+    private final EndOffsets initialEndOffsets;
 
-    public ReportedStoredStep(LabOptions labOptions, LabJournal journal) {
+    /** Saves the end offsets of all topics, so create the step before the producer starts. */
+    public ReportedStoredStep(LabOptions labOptions, LabJournal journal, Cli.Common common) throws Exception {
         options = labOptions.storedOptions;
         guarantee = labOptions.guarantee.value;
         this.journal = journal;
-    }
-
-    /** Saves the end offsets of all topics. Call this before the producer starts. */
-    public void start(ExperimentCluster cluster) throws Exception {
-        if (options.stored != null) {
-            initialEndOffsets = EndOffsets.fetch(cluster.common);
-        }
+        initialEndOffsets = options.stored == null ? null : EndOffsets.fetch(common);
     }
 
     /** Checks the topics that the delivery check found, and stores the result in {@code verdict}. */

@@ -32,13 +32,11 @@ final class ScenarioEvidence {
     private final LabJournal journal;
     private final LabScenario scenario;
     private final Optional<ReplicaHistory> history;
-    private final String topic;
     private volatile boolean isRecording;
 
-    ScenarioEvidence(Rig rig, LabScenario scenario, String topic) {
+    ScenarioEvidence(Rig rig, LabScenario scenario) {
         this.rig = rig;
         this.scenario = scenario;
-        this.topic = topic;
         journal = rig.journal();
 
         boolean isAboutCluster = has(Fault.Effect.POWER_LOSS) || has(Fault.Effect.PARTITION) || hasExpectations();
@@ -47,7 +45,7 @@ final class ScenarioEvidence {
         history = rig.cluster()
                 .dataDir()
                 .filter(directory -> isAboutCluster && isShort && !scenario.hasTransactions())
-                .map(directory -> new ReplicaHistory(rig, topic, new LocalCluster(directory)));
+                .map(directory -> new ReplicaHistory(rig, LabProducer.TOPIC, new LocalCluster(directory)));
     }
 
     private boolean has(Fault.Effect effect) {
@@ -153,7 +151,7 @@ final class ScenarioEvidence {
 
     private boolean flushesEveryRecord() throws ExecutionException, InterruptedException {
         try (Admin admin = rig.cluster().common.admin()) {
-            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, LabProducer.TOPIC);
             Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
             return "1"
                     .equals(config.get(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG)

@@ -60,7 +60,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         if (options.protocol == GroupProtocol.CLASSIC) {
             options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);
         } else {
-            sessionMs = limitSession();
+            limitSession();
         }
         options.processes = true;
         members = new BuiltInGroup(load.cluster.cluster, options, event -> {});
@@ -85,15 +85,11 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
 
     // ---- The session timeout ----
 
-    private ConfigResource config() {
-        return new ConfigResource(ConfigResource.Type.GROUP, name);
-    }
-
     /**
      * With the protocol {@code consumer} the session timeout is in the group's configuration, and not below a minimum
-     * of the brokers, by default 45 s. Returns what applies.
+     * of the brokers, by default 45 s.
      */
-    private long limitSession() throws Exception {
+    private void limitSession() throws Exception {
         String node =
                 load.admin.describeCluster().nodes().get().iterator().next().idString();
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node);
@@ -105,17 +101,14 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
                     "   The brokers don't allow a session timeout of %d s, so the group uses %d s.",
                     SESSION_MS / 1000, minimum / 1000);
         }
-        long applied = Math.max(minimum, SESSION_MS);
-        changeSession(AlterConfigOp.OpType.SET, applied);
-        return applied;
+        sessionMs = Math.max(minimum, SESSION_MS);
+        changeSession(AlterConfigOp.OpType.SET);
     }
 
-    private void changeSession(AlterConfigOp.OpType how, long value) throws Exception {
-        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "" + value), how);
-        load.admin
-                .incrementalAlterConfigs(Map.of(config(), List.of(change)))
-                .all()
-                .get();
+    private void changeSession(AlterConfigOp.OpType how) throws Exception {
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name);
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "" + sessionMs), how);
+        load.admin.incrementalAlterConfigs(Map.of(group, List.of(change))).all().get();
     }
 
     /**
@@ -205,7 +198,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
     }
 
     private Void resetSession() throws Exception {
-        if (cell.protocol().equals("consumer")) changeSession(AlterConfigOp.OpType.DELETE, sessionMs);
+        if (cell.protocol().equals("consumer")) changeSession(AlterConfigOp.OpType.DELETE);
         return null;
     }
 

@@ -51,14 +51,10 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
         this.cluster = cluster;
         this.cell = cell;
         ledger = folder.ledgerOf(topic);
-        producer = cluster.program
-                .filter(program -> cell.isOfOwnProducer())
-                .<ProducingClient>map(
-                        program -> new UserProducer(cluster.cluster, program, topic, ledger, folder.output()))
-                .orElseGet(() -> new BuiltInProducer(
-                        cluster.cluster,
-                        new BuiltInProducer.Load(
-                                topic, rate, ledger, cell.acks(), cell.is(Setting.IDEMPOTENT), false)));
+        var builtIn = new BuiltInProducer.Load(topic, rate, ledger, cell.acks(), cell.is(Setting.IDEMPOTENT), false);
+        producer = cell.isOfOwnProducer()
+                ? new UserProducer(cluster.cluster, cluster.program.orElseThrow(), topic, ledger, folder.output())
+                : new BuiltInProducer(cluster.cluster, builtIn);
         admin = cluster.admin();
         try {
             createTopic(topic);

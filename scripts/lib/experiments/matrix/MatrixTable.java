@@ -7,6 +7,7 @@ import java.util.*;
 import java.util.function.Function;
 import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.ProgramReport;
 
 /** What the runs come to: a row for each combination, with the spread over its runs, and the sentences under it. */
@@ -117,9 +118,8 @@ final class MatrixTable implements ResultTable {
                 .toList();
         Stream<String> settings = all.stream().map(this::program).distinct();
         Stream<String> ends = all.stream()
-                .filter(ProgramReport::hasFailed)
-                .map(program -> program.exit().orElseThrow().code())
-                .collect(Collectors.groupingBy(code -> code, TreeMap::new, Collectors.counting()))
+                .flatMap(program -> program.failure().stream())
+                .collect(Collectors.groupingBy(ProgramExit::code, TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()
                 .map(end -> "Your program exited early with code " + end.getKey() + " in "

@@ -112,21 +112,8 @@ final class MatrixTrial {
     }
 
     private PowerLoss powerLoss() {
-        return switch (cell.fault()) {
-            case POWER_OFF_ALL, POWER_OFF_LAST -> PowerLoss.ALL_REPLICAS;
-            case POWER_OFF_LEADER -> cell.minIsr() == 1 ? PowerLoss.ALL_REPLICAS : PowerLoss.HARMLESS;
-            case KILL_LEADER,
-                    KILL_CONTROLLER,
-                    STOP_LEADER,
-                    PAUSE_LEADER,
-                    DISCONNECT_LEADER,
-                    ISOLATE_LEADER,
-                    LOSE_ANSWERS,
-                    TWO_OF_THREE,
-                    KILL_COORDINATOR,
-                    KILL_MEMBER,
-                    PAUSE_MEMBER -> PowerLoss.HARMLESS;
-        };
+        boolean hasAnotherCopy = cell.fault() == MatrixCell.Fault.POWER_OFF_LEADER && cell.minIsr() > 1;
+        return cell.fault().isPowerCut() && !hasAnotherCopy ? PowerLoss.ALL_REPLICAS : PowerLoss.HARMLESS;
     }
 
     /** Combines what the producer reported with the delivery check's verdict. */

@@ -12,6 +12,7 @@ import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Workload;
@@ -69,7 +70,8 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
 
     private MatrixRun check() throws Exception {
         boolean isCaughtUp = group.awaitCaughtUp();
-        ProgramReport report = new ProgramReport(command.shown(), List.of(), group.unexpectedExit());
+        ProgramReport report =
+                new ProgramReport(command.shown(), List.of(), group.program().unexpectedExit());
         long lag = isCaughtUp ? 0 : group.lag();
         Duration longestStall = group.stop();
 
@@ -81,7 +83,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         Map<Measure, Long> measures = measures((ConsumerVerdict) verdicts.get(0));
         measures.put(Measure.LONGEST_STALL, longestStall.toMillis());
         measures.put(Measure.BEHIND, lag);
-        return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp, startNanos), report);
+        return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp), report);
     }
 
     private static Map<Measure, Long> measures(ConsumerVerdict verdict) {
@@ -94,7 +96,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         return measures;
     }
 
-    private static MatrixRun.Result summarize(List<Verdict<?>> verdicts, boolean isCaughtUp, long startNanos) {
+    private MatrixRun.Result summarize(List<Verdict<?>> verdicts, boolean isCaughtUp) {
         List<String> incompleteReasons = new ArrayList<>();
         verdicts.forEach(verdict -> incompleteReasons.addAll(verdict.incomplete()));
         if (!isCaughtUp) {
@@ -102,13 +104,10 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         }
 
         // All verdicts count, because records that the program produced may have been lost too.
-        Verdict.Result result = Verdict.worst(verdicts);
-        if (!isCaughtUp && result == Verdict.Result.PASS) {
-            result = Verdict.Result.INCOMPLETE;
-        }
+        VerdictRule rule = new VerdictRule().addAll(verdicts).doubtIf(!isCaughtUp);
 
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return new MatrixRun.Result(result.word(), elapsedMs, incompleteReasons);
+        return new MatrixRun.Result(rule.result().word(), elapsedMs, incompleteReasons);
     }
 
     @Override

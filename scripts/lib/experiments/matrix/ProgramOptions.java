@@ -69,12 +69,10 @@ public final class ProgramOptions {
         }
 
         storedOptions.requireUsable(storedOptions.stored != null);
-        if (storedOptions.stored == null) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "--programs requires --stored. Pass a regular expression matching the line that a program"
-                            + " prints for each stored record.");
-        }
+        Cli.require(
+                storedOptions.stored != null,
+                "--programs requires --stored. Pass a regular expression matching the line that a program"
+                        + " prints for each stored record.");
     }
 
     /**
@@ -83,12 +81,10 @@ public final class ProgramOptions {
      * @param hasConsumerModes true if {@code --consumers} was given
      */
     void validate(boolean hasConsumerModes) {
-        if (producerCommand != null && consumerCommand != null) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "The failover-matrix command tests one client at a time. Use either --producer-command or"
-                            + " --consumer-command.");
-        }
+        Cli.require(
+                producerCommand == null || consumerCommand == null,
+                "The failover-matrix command tests one client at a time. Use either --producer-command or"
+                        + " --consumer-command.");
         Cli.require(namesToRerun.isEmpty(), "--again applies only to a list of programs. Add --programs.");
 
         storedOptions.requireUsable(storedOptions.stored != null);

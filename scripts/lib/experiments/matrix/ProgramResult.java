@@ -14,6 +14,8 @@ import scripts.lib.experiments.matrix.MatrixCell.Fault;
  *
  * @param counts the counters, keyed by their JSON field name
  * @param notes caveats, including the reasons for an incomplete check
+ * @param examples the first few records with each kind of anomaly
+ * @param logFileName the file that contains the program's output
  */
 record ProgramResult(
         Plan plan,
@@ -21,7 +23,8 @@ record ProgramResult(
         ProgramHistory.Result history,
         String verdict,
         List<String> notes,
-        Evidence evidence)
+        List<?> examples,
+        String logFileName)
         implements MatrixResults.Run {
     static final String REPORTED_BEFORE_FAULT = "saidBefore";
     static final String REPORTED = "said";
@@ -40,14 +43,6 @@ record ProgramResult(
             return List.of(program, fault, runNumber);
         }
     }
-
-    /**
-     * Details that help the user investigate a result.
-     *
-     * @param examples the first few records with each kind of anomaly
-     * @param logFileName the file that contains the program's output
-     */
-    record Evidence(List<?> examples, String logFileName) {}
 
     long count(String field) {
         return counts.get(field);
@@ -77,8 +72,8 @@ record ProgramResult(
                 .with("back", history.hasResumed())
                 .with("verdict", verdict)
                 .with("notes", notes)
-                .with("examples", evidence.examples)
-                .with("log", evidence.logFileName);
+                .with("examples", examples)
+                .with("log", logFileName);
     }
 
     /** Parses a line of {@code programs.jsonl}. Throws a runtime exception if a field is missing or invalid. */
@@ -101,8 +96,9 @@ record ProgramResult(
 
         List<String> notes =
                 ((List<?>) json.get("notes")).stream().map(String::valueOf).toList();
-        Evidence evidence = new Evidence((List<?>) json.get("examples"), getString(json, "log"));
-        return new ProgramResult(plan, counts, history, getString(json, "verdict"), notes, evidence);
+        List<?> examples = (List<?>) json.get("examples");
+        return new ProgramResult(
+                plan, counts, history, getString(json, "verdict"), notes, examples, getString(json, "log"));
     }
 
     private static String getString(Map<String, Object> json, String field) {

@@ -38,7 +38,7 @@ final class ProgramUnderTest {
 
     private final MatrixCluster cluster;
     private final ProgramResult.Plan plan;
-    private final Path log;
+    private final String logFileName;
     private final ReportedRecords reported;
     private final OutputFollower outputFollower;
     private final RunningProgram program;
@@ -46,14 +46,13 @@ final class ProgramUnderTest {
     private long lastReportedCount;
     private long lastProgressMs = System.currentTimeMillis();
     private long reportedBeforeFault;
-    private Optional<ProgramExit> unexpectedExit = Optional.empty();
 
     /** Starts the program and redirects its output to {@code log}. */
     ProgramUnderTest(MatrixCluster cluster, ProgramResult.Plan plan, String topic, Path log) throws Exception {
         this.cluster = cluster;
         this.plan = plan;
         this.topic = topic;
-        this.log = log;
+        logFileName = log.getFileName().toString();
 
         reported = new ReportedRecords("--stored", cluster.word.stored);
         outputFollower = new OutputFollower(List.of(reported));
@@ -89,7 +88,6 @@ final class ProgramUnderTest {
 
     /** Stops the program. Records that it reports while it shuts down are included in the check. */
     void stop() throws Exception {
-        unexpectedExit = unexpectedExit.or(program::unexpectedExit);
         program.stop();
         outputFollower.finish(OUTPUT_DRAIN_TIMEOUT_MS);
 
@@ -116,9 +114,8 @@ final class ProgramUnderTest {
         responseDropper.ifPresent(dropper -> counts.put(ProgramResult.DROPPED_RESPONSES, dropper.droppedCount()));
 
         ProgramHistory.Result measured = history.result(reported.firstReportTimesMs(), timeline);
-        var evidence = new ProgramResult.Evidence(
-                verdict.outcome().findings().examples(), log.getFileName().toString());
-        return new ProgramResult(plan, counts, measured, verdict.verdict(), notes(verdict), evidence);
+        List<?> examples = verdict.outcome().findings().examples();
+        return new ProgramResult(plan, counts, measured, verdict.verdict(), notes(verdict), examples, logFileName);
     }
 
     private List<String> notes(ReportedVerdict verdict) {
@@ -130,7 +127,7 @@ final class ProgramUnderTest {
         if (responseDropper.isPresent() && responseDropper.get().droppedCount() == 0) {
             notes.add("the fault had no effect, because there was no produce response to drop");
         }
-        unexpectedExit.map(ProgramUnderTest::describe).ifPresent(notes::add);
+        program.unexpectedExit().map(ProgramUnderTest::describe).ifPresent(notes::add);
         return notes;
     }
 

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.workload;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -67,11 +66,10 @@ final class GroupAssignment {
                 .filter(subtopology -> subtopology.sourceTopics().contains(topic))
                 .map(StreamsGroupSubtopologyDescription::subtopologyId)
                 .collect(Collectors.toSet());
-        Set<Integer> partitions = new HashSet<>();
-        group.members().stream()
+        return group.members().stream()
                 .flatMap(member -> member.assignment().activeTasks().stream())
                 .filter(tasks -> readingTopic.contains(tasks.subtopologyId()))
-                .forEach(tasks -> partitions.addAll(tasks.partitions()));
-        return partitions;
+                .flatMap(tasks -> tasks.partitions().stream())
+                .collect(Collectors.toSet());
     }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import scripts.ResilientProducer;
-import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.core.cli.Cli;
@@ -50,11 +49,6 @@ public interface ProducingClient {
      * @param powerLoss the run's power cuts, which may explain a loss
      */
     List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception;
-
-    /** Returns a verdict for each group and topic that a program of the user's own reads from as well. */
-    default List<ConsumerVerdict> checkGroups(Cli.Common common) throws Exception {
-        return List.of();
-    }
 
     /** Returns what is known of a program of the user's own; nothing of the lab's producer. */
     default Optional<ProgramReport> report() {

@@ -12,10 +12,6 @@ import java.time.Instant;
  * @param output the file that contains the program's stdout and stderr
  */
 public record ProgramExit(int code, Instant at, Path output) {
-    public boolean isFailure() {
-        return code != 0;
-    }
-
     /** Returns the last line of the program's output, or an empty string if the output is empty or unreadable. */
     public String lastLine() {
         try {

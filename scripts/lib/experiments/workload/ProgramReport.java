@@ -50,9 +50,9 @@ public record ProgramReport(String command, List<ClientSettings> clients, Option
         return fields;
     }
 
-    /** Returns true if the program exited with an error before the lab stopped it. */
-    public boolean hasFailed() {
-        return exit.map(ProgramExit::isFailure).orElse(false);
+    /** Returns the exit if the program exited with an error before the lab stopped it. */
+    public Optional<ProgramExit> failure() {
+        return exit.filter(programExit -> programExit.code() != 0);
     }
 
     /** Formats the distinct client settings for use inside a sentence. */

@@ -63,7 +63,7 @@ public final class RunningProgram {
     }
 
     /** Returns true if several processes could write to the output file when the program was stopped. */
-    boolean hadSeveralProcesses() {
+    public boolean hadSeveralProcesses() {
         return hadSeveralProcesses;
     }
 

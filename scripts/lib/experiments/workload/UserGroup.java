@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +39,7 @@ public final class UserGroup {
     private final String groupId;
     private final WitnessedProgram program;
     private Admin admin;
+    private GroupOffsets groupOffsets;
     private CommitWatch commitWatch;
     private Future<?> commitWatchTask;
     private int partitionCount;
@@ -62,7 +62,8 @@ public final class UserGroup {
     /** Starts the members, and waits until every partition is assigned. */
     public void start(ExecutorService background) throws Exception {
         admin = cluster.common.admin();
-        partitionCount = groupOffsets().ends(OffsetSpec.latest()).size();
+        groupOffsets = new GroupOffsets(admin, groupId, topic, false);
+        partitionCount = groupOffsets.ends(OffsetSpec.latest()).size();
 
         program.start(Map.of("topic", topic, "group", groupId), cluster.common.listener, this::commitStartOffsets);
         GroupAssignment assignment = new GroupAssignment(admin, groupId, topic);
@@ -73,12 +74,8 @@ public final class UserGroup {
         }
         memberCount = assignment.members();
 
-        commitWatch = new CommitWatch(groupOffsets());
+        commitWatch = new CommitWatch(groupOffsets);
         commitWatchTask = background.submit(commitWatch::run);
-    }
-
-    private GroupOffsets groupOffsets() {
-        return new GroupOffsets(admin, groupId, topic, false);
     }
 
     /**
@@ -120,7 +117,7 @@ public final class UserGroup {
 
     /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
-        Callable<Boolean> caughtUp = groupOffsets().caughtUp();
+        Callable<Boolean> caughtUp = groupOffsets.caughtUp();
         return program.awaitWhileRunning(ExperimentCluster.PATIENCE, caughtUp);
     }
 
@@ -135,17 +132,12 @@ public final class UserGroup {
 
     /** Returns the number of records that the group hasn't committed yet. */
     public long lag() throws Exception {
-        return groupOffsets().lag();
+        return groupOffsets.lag();
     }
 
-    /** Returns the program's exit if the program exited before it was asked to stop. */
-    public Optional<ProgramExit> unexpectedExit() {
-        return program.unexpectedExit();
-    }
-
-    /** Returns true if several processes could write to the output file when the program was stopped. */
-    public boolean hadSeveralProcesses() {
-        return program.hadSeveralProcesses();
+    /** Returns null before {@link #start}. */
+    public RunningProgram program() {
+        return program.running();
     }
 
     /** Stops the program. Returns the longest time during which a partition had lag but received no commit. */

@@ -14,7 +14,6 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.ResilientProducer;
 import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.Anomaly;
-import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
@@ -133,7 +132,8 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Optional<ProgramReport> report() {
-        return Optional.of(new ProgramReport(program.command.shown(), writes.settings(), program.unexpectedExit()));
+        return Optional.of(new ProgramReport(
+                program.command.shown(), writes.settings(), program.running().unexpectedExit()));
     }
 
     /** The summary counts only acknowledgements and errors. The outcome of retried records is in the ledger. */
@@ -150,11 +150,6 @@ public final class UserProducer implements ProducingClient {
     public List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
         List<File> ledgers = List.of(program.ledger.toFile());
         return worstFirst(DeliveryCheck.checkWitnessed(common, ledgers, powerLoss), topic);
-    }
-
-    @Override
-    public List<ConsumerVerdict> checkGroups(Cli.Common common) throws Exception {
-        return DeliveryCheck.checkGroups(common, List.of(program.ledger.toFile()));
     }
 
     /** Sorts by result and then by the number of lost records. In a tie, the lab's topic comes first. */

@@ -50,7 +50,7 @@ final class WitnessedProgram {
 
     /** Returns the error message for a program that exited during startup, or empty if it is still running. */
     Optional<String> describeEarlyExit() {
-        return unexpectedExit().map(exit -> {
+        return program.unexpectedExit().map(exit -> {
             String key = exit.lastLine().isEmpty() ? "program.ended-silent" : "program.ended-first";
             return cluster.words.text(key, command.shown(), exit.code(), output, exit.lastLine());
         });
@@ -64,21 +64,16 @@ final class WitnessedProgram {
         return witness.apply(fault);
     }
 
-    /** Returns the program's exit if the program exited before it was asked to stop. */
-    Optional<ProgramExit> unexpectedExit() {
-        return program.unexpectedExit();
-    }
-
-    /** Returns true if several processes could write to the output file when the program was stopped. */
-    boolean hadSeveralProcesses() {
-        return program.hadSeveralProcesses();
+    /** Returns null before {@link #start}. */
+    RunningProgram running() {
+        return program;
     }
 
     /** Waits until the condition is true, the program exits or the timeout expires. Returns the condition's value. */
     boolean awaitWhileRunning(Duration timeout, Callable<Boolean> condition) throws Exception {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (!condition.call()) {
-            if (unexpectedExit().isPresent() || System.nanoTime() - deadlineNanos > 0) {
+            if (program.unexpectedExit().isPresent() || System.nanoTime() - deadlineNanos > 0) {
                 return condition.call();
             }
             Thread.sleep(POLL_INTERVAL_MS);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.ClientSettings;
+import scripts.lib.core.events.Event;
 
 /**
  * Derives a producer's statistics for one topic from the witness proxy's events. A gap is a period in which a record
@@ -49,17 +50,17 @@ final class WitnessedWrites {
             ClientSettings.of(event).ifPresent(client -> settingsByProducer.put(event.get("producer"), client));
         } else if (topic.equals(event.get("topic"))) {
             if (type.equals("ack")) {
-                return onAck(event);
+                return onAck(new Event(event));
             }
             if (type.equals("send-error")) {
-                onSendError(event);
+                onSendError(new Event(event));
             }
         }
         return List.of();
     }
 
-    private List<Gap> onAck(Map<String, Object> event) {
-        acknowledged += ((Number) event.get("records")).longValue();
+    private List<Gap> onAck(Event event) {
+        acknowledged += event.whole("records");
 
         List<Gap> gaps = recordGaps(event);
         gaps.forEach(gap -> lastAckTimes.put(gap.partition(), gap.from().plus(gap.length())));
@@ -68,8 +69,8 @@ final class WitnessedWrites {
         return gaps;
     }
 
-    private void onSendError(Map<String, Object> event) {
-        ClientSettings client = settingsByProducer.get(event.get("producer"));
+    private void onSendError(Event event) {
+        ClientSettings client = settingsByProducer.get(event.value("producer"));
         if (client != null && !client.acks().equals("0")) {
             errors++;
             // Record the gap now, because the program may never receive another acknowledgement.
@@ -81,12 +82,12 @@ final class WitnessedWrites {
     }
 
     /** Each gap starts at the send or at the previous acknowledgement, whichever is later, and ends at the event. */
-    private List<Gap> recordGaps(Map<String, Object> event) {
-        Instant eventTime = timestamp(event);
+    private List<Gap> recordGaps(Event event) {
+        Instant eventTime = Event.instant(event.time());
         Instant sendTime = eventTime.minus(latency(event));
 
         List<Gap> gaps = new ArrayList<>();
-        for (int partition : List.of(WHOLE_TOPIC, partition(event))) {
+        for (int partition : List.of(WHOLE_TOPIC, event.id("partition"))) {
             Instant lastAck = lastAckTimes.getOrDefault(partition, sendTime);
             Instant start = lastAck.isAfter(sendTime) ? lastAck : sendTime;
             Gap gap = new Gap(partition, start, Duration.between(start, eventTime));
@@ -101,22 +102,14 @@ final class WitnessedWrites {
     }
 
     /** Derives the send time from the event's timestamp, because a busy machine may deliver the event much later. */
-    private void recordCompletedWrite(Map<String, Object> event) {
-        Duration eventAge = Duration.between(timestamp(event), Instant.now());
+    private void recordCompletedWrite(Event event) {
+        Duration eventAge = Duration.between(Event.instant(event.time()), Instant.now());
         long sendNanos = System.nanoTime() - eventAge.plus(latency(event)).toNanos();
-        lastSendNanos.merge(partition(event), sendNanos, Math::max);
+        lastSendNanos.merge(event.id("partition"), sendNanos, Math::max);
     }
 
-    private static int partition(Map<String, Object> event) {
-        return (Integer) event.get("partition");
-    }
-
-    private static Instant timestamp(Map<String, Object> event) {
-        return Instant.parse(event.get("ts").toString());
-    }
-
-    private static Duration latency(Map<String, Object> event) {
-        return Duration.of(((Number) event.get("latencyUs")).longValue(), ChronoUnit.MICROS);
+    private static Duration latency(Event event) {
+        return Duration.of(event.whole("latencyUs"), ChronoUnit.MICROS);
     }
 
     /** Returns the partitions that have at least one completed write. */

@@ -33,7 +33,7 @@ class AwaitWritesTest {
         journal.mute();
         journal.begin("Kill", "kill");
         Rig rig = new Rig(null, null, null, journal, new LabAlarm());
-        producer = new LabProducer(rig, new LabProducer.Config("orders", null, 1, "all", false), null, null);
+        producer = new LabProducer(rig, new LabProducer.Config(null, 1, "all", false), null, null);
 
         Map<String, Object> results =
                 Map.of("awaitWritesAfter", 2, "partitions", 2, "report", Optional.empty(), "longestGap", Duration.ZERO);
@@ -60,19 +60,19 @@ class AwaitWritesTest {
 
     @Test
     void theFirstNewWriteOfTheSlowestPartitionGivesTheTime() throws Exception {
-        acknowledge("orders", 0, 1, 2);
+        acknowledge(LabProducer.TOPIC, 0, 1, 2);
         acknowledge("other", 1, 1, 3);
-        acknowledge("orders", 1, -1, 4);
-        acknowledge("orders", 1, 1, 9);
-        acknowledge("orders", 0, 20, 21);
-        acknowledge("orders", 1, 20, 21);
+        acknowledge(LabProducer.TOPIC, 1, -1, 4);
+        acknowledge(LabProducer.TOPIC, 1, 1, 9);
+        acknowledge(LabProducer.TOPIC, 0, 20, 21);
+        acknowledge(LabProducer.TOPIC, 1, 20, 21);
 
         assertEquals("All 2 partitions had acknowledged a new write in minute 9.", awaitWrites());
     }
 
     @Test
     void theEndOfTheWaitCountsWhileAnEventIsStillMissing() throws Exception {
-        acknowledge("orders", 0, 1, 2);
+        acknowledge(LabProducer.TOPIC, 0, 1, 2);
 
         assertTrue(awaitWrites().endsWith("in minute 60."));
     }

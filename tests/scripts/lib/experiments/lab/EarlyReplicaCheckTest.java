@@ -10,8 +10,8 @@ import scripts.lib.checks.replicas.ReplicaVerdict;
 class EarlyReplicaCheckTest {
     @Test
     void discardsAnIncompleteVerdict() throws Exception {
-        try (EarlyReplicaCheck check = new EarlyReplicaCheck(ReplicaVerdict::new)) {
-            check.start();
+        try (EarlyReplicaCheck check = new EarlyReplicaCheck()) {
+            check.start(ReplicaVerdict::new);
 
             assertEquals(Optional.empty(), check.awaitPass());
         }
@@ -19,10 +19,10 @@ class EarlyReplicaCheckTest {
 
     @Test
     void leavesAnErrorToTheRepeatedComparison() throws Exception {
-        try (EarlyReplicaCheck check = new EarlyReplicaCheck(() -> {
-            throw new IOException("a segment is unreadable");
-        })) {
-            check.start();
+        try (EarlyReplicaCheck check = new EarlyReplicaCheck()) {
+            check.start(() -> {
+                throw new IOException("a segment is unreadable");
+            });
 
             assertEquals(Optional.empty(), check.awaitPass());
         }

@@ -30,7 +30,9 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabAlarm;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.workload.ProgramCommand;
 import support.ChildArchive;
 import support.TestCluster;
@@ -136,7 +138,8 @@ class LabConsumersTest {
     /** Runs one lab's consumer group while records are produced. A null program selects the built-in group. */
     private LabConsumers runGroup(Path ledger, int records, ProgramCommand program) throws Exception {
         LabJournal journal = new LabJournal(connection(), EN, Writer.nullWriter(), e -> {});
-        LabConsumers consumers = new LabConsumers(cluster, journal, TOPIC, program, ledger, background);
+        Rig rig = new Rig(cluster, null, null, journal, new LabAlarm());
+        LabConsumers consumers = new LabConsumers(rig, TOPIC, program, ledger, background);
         try {
             consumers.leaveOutEarlierRecords();
 

@@ -57,8 +57,7 @@ class LabIdentityTest {
         }
 
         LabVerdict.End end = new LabVerdict.End("classic", "INTERRUPTED", Duration.ofSeconds(1));
-        Map<String, Object> verdict =
-                JSON.std.mapFrom(new LabVerdict("critical_data", "test_topic").json(end, journal("en")));
+        Map<String, Object> verdict = JSON.std.mapFrom(new LabVerdict().json(end, journal("en")));
 
         assertEquals(
                 List.of("20261222T101112123456", "Ann", "lab-7"),

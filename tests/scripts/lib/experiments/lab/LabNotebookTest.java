@@ -132,12 +132,7 @@ class LabNotebookTest {
         Path gone = folder.resolve("gone");
         LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
         LabReport report = new LabReport(
-                common,
-                journal,
-                new LabFolder(gone, LabRun.FILES),
-                new LabVerdict("critical_data", "test_topic"),
-                run,
-                TerminalWidth.NO_LIMIT);
+                common, journal, new LabFolder(gone, LabRun.FILES), new LabVerdict(), run, TerminalWidth.NO_LIMIT);
         LabVerdict.End end = new LabVerdict.End("classic", "INTERRUPTED", Duration.ofSeconds(1));
         report.write(end);
         report.writePage();

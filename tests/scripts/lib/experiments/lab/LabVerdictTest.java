@@ -64,7 +64,7 @@ class LabVerdictTest {
     Path directory;
 
     private final Cli.Common common = new Cli.Common();
-    private final LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
+    private final LabVerdict verdict = new LabVerdict();
     private LabJournal journal;
     private Rig rig;
     private LabChecks checks;
@@ -79,7 +79,7 @@ class LabVerdictTest {
         var settings = new ExperimentCluster.Settings(null, Optional.empty(), directory, null, null, directory);
         ExperimentCluster cluster = new FoundCluster(settings, common, EN);
         rig = new Rig(cluster, null, null, journal, new LabAlarm());
-        checks = new LabChecks(cluster, journal, new LabFolder(directory, LabRun.FILES), verdict, null, null);
+        checks = new LabChecks(rig, new LabFolder(directory, LabRun.FILES), verdict, null, null);
 
         var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));
         verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, gap));

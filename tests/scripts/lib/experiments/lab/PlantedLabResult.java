@@ -45,7 +45,7 @@ public final class PlantedLabResult {
         Instant gapStart = Instant.parse("2026-12-21T08:00:00Z");
         ResilientProducer.Gap gap = new ResilientProducer.Gap(-1, gapStart, Duration.ofMillis(11_250));
 
-        LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
+        LabVerdict verdict = new LabVerdict();
         verdict.sent = new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, 0, 0, Map.of(-1, gap));
         return verdict;
     }

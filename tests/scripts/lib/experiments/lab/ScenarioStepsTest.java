@@ -136,7 +136,7 @@ class ScenarioStepsTest {
     private Object explanations(LabScenario scenario, List<ScenarioWireFaults> faults) throws InterruptedException {
         List<Map<String, Object>> events = new ArrayList<>();
         journal.listen(events::add);
-        new ScenarioEvidence(rig, scenario, "t")
+        new ScenarioEvidence(rig, scenario)
                 .emit(new TransactionHistory(journal), PlantedLabResult.uncheckedVerdict(1), faults);
         return TestCluster.ofType(events, "evidence").get(0).get("explanations");
     }

@@ -46,7 +46,8 @@ class ProgramTableTest {
                 history,
                 lost == 0 ? "pass" : "fail",
                 List.of(),
-                new ProgramResult.Evidence(List.of(), "a.log"));
+                List.of(),
+                "a.log");
     }
 
     private static final List<ProgramResult> RUNS = List.of(

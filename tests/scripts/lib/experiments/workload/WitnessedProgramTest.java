@@ -40,7 +40,7 @@ class WitnessedProgramTest {
                 program.stop();
             }
 
-            assertEquals(Optional.empty(), program.unexpectedExit());
+            assertEquals(Optional.empty(), program.running().unexpectedExit());
             assertFalse(TestCluster.isRunning(SLEEP_SECONDS));
         }
     }

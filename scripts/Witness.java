@@ -161,12 +161,9 @@ public class Witness implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         boolean runsProgram = listen == null;
-        if (command.isEmpty() == runsProgram) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "Specify either a port with --listen or a program to run, as in './jbang witness -- python3"
-                            + " app.py'.");
-        }
+        Cli.require(
+                command.isEmpty() != runsProgram,
+                "Specify either a port with --listen or a program to run, as in './jbang witness -- python3 app.py'.");
         junit.requireUsable();
         reported.requireUsable(runsProgram, guarantee.value);
         InetSocketAddress address = listenAddress();
@@ -246,13 +243,11 @@ public class Witness implements Callable<Integer> {
         }
 
         Matcher address = LISTEN_ADDRESS.matcher(listen);
-        if (!address.matches() || Integer.parseInt(address.group("port")) > WitnessProxy.MAX_PORT) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "'" + listen
-                            + "' is not a valid address for --listen. Specify PORT or HOST:PORT, such as 9092 or"
-                            + " 0.0.0.0:9092.");
-        }
+        Cli.require(
+                address.matches() && Integer.parseInt(address.group("port")) <= WitnessProxy.MAX_PORT,
+                "'" + listen
+                        + "' is not a valid address for --listen. Specify PORT or HOST:PORT, such as 9092 or"
+                        + " 0.0.0.0:9092.");
 
         String host = Objects.requireNonNullElse(address.group("host"), "localhost");
         return new InetSocketAddress(host, Integer.parseInt(address.group("port")));

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -16,6 +15,7 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.clients.witness.WitnessedConsumers.Commit;
 
@@ -29,6 +29,9 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
             Errors.REQUEST_TIMED_OUT,
             Errors.UNKNOWN_SERVER_ERROR);
 
+    /** The last version of the OffsetFetch format that predates Kafka 3.0. */
+    private static final short SINGLE_GROUP_VERSION = 7;
+
     ResponseHandler onOffsetFetch(Client client, OffsetFetchRequestData request) {
         return response -> {
             var data = (OffsetFetchResponseData) response;
@@ -36,7 +39,8 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
                 consumers.onOffsetsFetched(client, group.groupId(), committedOffsets(group));
             }
             if (data.groups().isEmpty()) {
-                consumers.onOffsetsFetched(client, request.groupId(), legacyCommittedOffsets(data));
+                var group = new OffsetFetchResponse(data, SINGLE_GROUP_VERSION).group(request.groupId());
+                consumers.onOffsetsFetched(client, request.groupId(), committedOffsets(group));
             }
         };
     }
@@ -47,20 +51,6 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
             for (var result : topic.partitions()) {
                 if (isSuccess(group.errorCode(), result.errorCode())) {
                     Partition partition = topics.partition(topic.name(), topic.topicId(), result.partitionIndex());
-                    offsets.put(partition, result.committedOffset());
-                }
-            }
-        }
-        return offsets;
-    }
-
-    /** Reads the single-group response format that predates Kafka 3.0. */
-    private Map<Partition, Long> legacyCommittedOffsets(OffsetFetchResponseData response) {
-        Map<Partition, Long> offsets = new HashMap<>();
-        for (var topic : response.topics()) {
-            for (var result : topic.partitions()) {
-                if (isSuccess(response.errorCode(), result.errorCode())) {
-                    Partition partition = topics.partition(topic.name(), Uuid.ZERO_UUID, result.partitionIndex());
                     offsets.put(partition, result.committedOffset());
                 }
             }

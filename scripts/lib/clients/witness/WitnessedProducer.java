@@ -47,12 +47,7 @@ final class WitnessedProducer {
 
     /** The state of a batch from an idempotent producer, across all attempts to send it. */
     private static final class IdempotentBatch {
-        private final long[] checksums;
-        private final int[] sequences;
-
-        /** Whether the broker may have stored an earlier batch under the same producer sequence. */
-        private final boolean reusesProducerSequence;
-
+        private final Attempt first;
         private boolean isAcknowledged;
 
         /** Whether the broker rejected the latest attempt, so that another batch may use the producer sequence. */
@@ -61,10 +56,8 @@ final class WitnessedProducer {
         /** Whether the records are currently in {@code retryable}. */
         private boolean isRetryable;
 
-        IdempotentBatch(long[] checksums, int[] sequences, boolean reusesProducerSequence) {
-            this.checksums = checksums;
-            this.sequences = sequences;
-            this.reusesProducerSequence = reusesProducerSequence;
+        IdempotentBatch(Attempt first) {
+            this.first = first;
         }
     }
 
@@ -108,20 +101,18 @@ final class WitnessedProducer {
 
     private Attempt onIdempotentSend(Batch batch, long nowUs) {
         IdempotentBatch previous = findRecent(batch);
-        boolean isRetry = previous != null && Arrays.equals(previous.checksums, batch.checksums());
+        boolean isRetry = previous != null && Arrays.equals(previous.first.batch.checksums(), batch.checksums());
         if (isRetry) {
             clearRetryable(batch, previous);
-            return new Attempt(batch, previous.sequences, nowUs, false);
+            return new Attempt(batch, previous.first.sequences, nowUs, false);
         }
 
-        boolean reusesProducerSequence = previous != null && (!previous.isRejected || previous.reusesProducerSequence);
-        int[] sequences = assignSequences(batch);
+        boolean reusesSequence = previous != null && (!previous.isRejected || previous.first.reusesProducerSequence);
+        Attempt attempt = new Attempt(batch, assignSequences(batch), nowUs, reusesSequence);
         recentBatchesByPartition
                 .computeIfAbsent(batch.partition(), partition -> newRecentBatches())
-                .put(
-                        batch.producerSequence(),
-                        new IdempotentBatch(batch.checksums(), sequences, reusesProducerSequence));
-        return new Attempt(batch, sequences, nowUs, reusesProducerSequence);
+                .put(batch.producerSequence(), new IdempotentBatch(attempt));
+        return attempt;
     }
 
     private Attempt onNonIdempotentSend(Batch batch, long nowUs) {
@@ -195,7 +186,7 @@ final class WitnessedProducer {
 
         // All attempts of a batch share one array. A different array means that other records have replaced the batch.
         IdempotentBatch recent = findRecent(batch);
-        if (recent == null || recent.sequences != attempt.sequences) {
+        if (recent == null || recent.first.sequences != attempt.sequences) {
             if (!isAcknowledged) {
                 addRetryable(batch, attempt.sequences);
             }
@@ -207,7 +198,7 @@ final class WitnessedProducer {
         if (recent.isAcknowledged) {
             clearRetryable(batch, recent);
         } else if (!recent.isRetryable) {
-            addRetryable(batch, recent.sequences);
+            addRetryable(batch, recent.first.sequences);
             recent.isRetryable = true;
         }
     }
@@ -266,7 +257,7 @@ final class WitnessedProducer {
 
     private void clearRetryable(Batch batch, IdempotentBatch recent) {
         if (recent.isRetryable) {
-            removeRetryable(batch, recent.sequences);
+            removeRetryable(batch, recent.first.sequences);
         }
         recent.isRetryable = false;
     }

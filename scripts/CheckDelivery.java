@@ -140,12 +140,10 @@ public class CheckDelivery implements Callable<Integer> {
 
     /** Compares what a program's log says to be stored with the topics. */
     private int checkWord() throws Exception {
-        if (eventsFrom != null) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "--events-from works only with ledgers, so it can't be combined with --stored."
-                            + " Remove one of the two options.");
-        }
+        Cli.require(
+                eventsFrom == null,
+                "--events-from works only with ledgers, so it can't be combined with --stored."
+                        + " Remove one of the two options.");
 
         Set<String> where = topics.explicitTopics();
         Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
@@ -177,13 +175,11 @@ public class CheckDelivery implements Callable<Integer> {
     private List<File> files() {
         List<File> all = new ArrayList<>(files);
         all.addAll(ledgerFiles);
-        if (all.isEmpty()) {
-            throw new Cli.Exit(
-                    2,
-                    "No ledger was specified. Pass a ledger file from resilient-producer or perf. With --stored, pass"
-                            + " your program's log file instead. To check a topic without either, run './jbang"
-                            + " check-topic'.");
-        }
+        Cli.require(
+                !all.isEmpty(),
+                "No ledger was specified. Pass a ledger file from resilient-producer or perf. With --stored, pass"
+                        + " your program's log file instead. To check a topic without either, run './jbang"
+                        + " check-topic'.");
         return all;
     }
 }

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.ConsumerLedger.GroupCommits;
 import scripts.lib.checks.log.LogCheck;
-import scripts.lib.checks.log.TolerantTopicReader;
+import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
@@ -79,7 +79,7 @@ final class CommitChecker extends LogCheck {
                 continue;
             }
             if (checker.needsLog()) {
-                TolerantTopicReader.read(common, checker);
+                TopicReader.readTolerantly(common, checker);
             }
 
             ConsumerVerdict verdict = checker.verdict();

@@ -3,7 +3,6 @@ package scripts.lib.checks.delivery;
 import java.io.File;
 import java.io.IOException;
 import java.util.*;
-import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.transactions.TransactionCheck;
 import scripts.lib.checks.verdict.Quantity;
@@ -44,7 +43,7 @@ public final class DeliveryCheck {
         for (List<File> ofTopic : byTopic.values()) {
             DeliveryChecker checker = checker(common, eventsFrom);
             checker.load(ofTopic);
-            TolerantTopicReader.read(common, checker);
+            TopicReader.readTolerantly(common, checker);
             verdicts.add(judge(common, checker, powerLoss));
             if (checker.interrupted) break;
         }
@@ -135,7 +134,7 @@ public final class DeliveryCheck {
             Cli.Common common, Collection<DeliveryChecker> checkers, PowerLoss powerLoss) throws Exception {
         List<DeliveryVerdict> verdicts = new ArrayList<>();
         for (DeliveryChecker checker : checkers) {
-            TolerantTopicReader.read(common, checker);
+            TopicReader.readTolerantly(common, checker);
             verdicts.add(judge(common, checker, powerLoss));
             if (checker.interrupted) break;
         }
@@ -177,7 +176,7 @@ public final class DeliveryCheck {
         List<LoadVerdict> verdicts = new ArrayList<>();
         for (LoadChecker checker : checkers.values()) {
             if (checkers.size() == 1) TopicReader.read(common, checker);
-            else TolerantTopicReader.read(common, checker);
+            else TopicReader.readTolerantly(common, checker);
             checker.powerLoss = powerLoss;
             LoadVerdict verdict = checker.verdict();
             common.emit("load-verdict", verdict.fields().toArray());

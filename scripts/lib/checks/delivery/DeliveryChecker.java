@@ -212,17 +212,14 @@ public final class DeliveryChecker extends LogCheck {
         return key != null && producers.stream().anyMatch(p -> p.ledger.isOfRun(key));
     }
 
+    /** Takes a record of the whole log; whether one beyond the last stable offset is committed is not known yet. */
     @Override
     protected void uncommitted(ConsumerRecord<byte[], Long> r) {
-        uncommitted(r.partition(), r.offset(), identity(r));
-    }
-
-    /** Takes a record of the whole log; whether one beyond the last stable offset is committed is not known yet. */
-    void uncommitted(int partition, long offset, byte[] key) {
-        if (key == null || offset >= position(partition)) return;
+        byte[] key = identity(r);
+        if (key == null || r.offset() >= position(r.partition())) return;
         for (ProducerCheck producer : producers) {
             if (producer.ledger.isOfProducer(key)) {
-                producer.uncommitted(partition, offset, producer.ledger.sequence(key));
+                producer.uncommitted(r.partition(), r.offset(), producer.ledger.sequence(key));
             }
         }
     }
@@ -285,15 +282,15 @@ public final class DeliveryChecker extends LogCheck {
         long equal = forbidsDuplicates ? failOnDuplicates(contents) : contents.repeats();
         long notReached = findings.of(Anomaly.UNSEEN) + findings.of(Anomaly.EXPIRED);
         return new DeliveryVerdict(
-                outcome(findings.report(), findings.failed(), notReached == 0),
+                outcome(findings.report(), findings.failed, notReached == 0),
                 new DeliveryVerdict.Scope(
                         topic,
                         producers.stream().map(p -> p.ledger.producer()).toList(),
-                        WitnessedClients.of(topic, producers, contents, powerLoss)),
+                        WitnessedClients.of(producers, contents, powerLoss)),
                 counts,
                 new DeliveryVerdict.LogCounts(read, other, unknown, overwritten, deleted, equal),
-                findings.lossTimesMs(),
-                findings.byFault());
+                findings.lossTimesMs,
+                findings.byFault);
     }
 
     /** Counts the repeats that a failure explains as duplicates, and returns the number of the other repeats. */

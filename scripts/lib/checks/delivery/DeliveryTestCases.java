@@ -20,14 +20,11 @@ public final class DeliveryTestCases {
     public static List<TestCase> forLedgers(String check, List<File> ledgers, TopicFilter topics) throws IOException {
         Set<TestCase> testCases = new LinkedHashSet<>();
         for (File ledger : ledgers) {
-            if (LoadLedger.isLoadLedger(ledger)) {
-                loadTopics(ledger).stream()
-                        .filter(topics::includes)
-                        .forEach(topic -> testCases.addAll(forLoad(check, topic)));
-            } else {
-                producerTopics(ledger).stream()
-                        .filter(topics::includes)
-                        .forEach(topic -> testCases.addAll(forProducer(check, topic)));
+            boolean isLoad = LoadLedger.isLoadLedger(ledger);
+            for (String topic : isLoad ? loadTopics(ledger) : producerTopics(ledger)) {
+                if (topics.includes(topic)) {
+                    testCases.addAll(isLoad ? forLoad(check, topic) : forProducer(check, topic));
+                }
             }
         }
 

@@ -126,11 +126,10 @@ public record DeliveryVerdict(
         scope.clients.describe().ifPresent(notes::add);
         reasons().forEach(reason -> notes.add(reason.describe(words)));
         notes.addAll(warnings(words));
-        scope.clients
-                .autoCreatedTopic()
-                .ifPresent(topic -> notes.add("Topic " + topic + " didn't exist when the program"
-                        + " requested its metadata, so the broker created it with the cluster's default"
-                        + " settings."));
+        if (scope.clients.wasAutoCreated()) {
+            notes.add("Topic " + topic() + " didn't exist when the program requested its metadata, so the broker"
+                    + " created it with the cluster's default settings.");
+        }
         return notes;
     }
 

@@ -16,17 +16,16 @@ import scripts.lib.core.events.EventFields;
  * The evidence about all producers that wrote to a topic. Client settings are known only for producers that connected
  * through the witness proxy.
  *
- * @param autoCreatedTopic the topic's name, if a client's Metadata request created the topic
+ * @param wasAutoCreated whether a client's Metadata request created the topic
  */
-record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTopic) {
-    static WitnessedClients of(
-            String topic, List<ProducerCheck> producers, WrittenContents contents, PowerLoss powerLoss) {
+record WitnessedClients(List<Evidence> producers, boolean wasAutoCreated) {
+    static WitnessedClients of(List<ProducerCheck> producers, WrittenContents contents, PowerLoss powerLoss) {
         boolean wasAutoCreated = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
         return new WitnessedClients(
                 producers.stream()
                         .map(producer -> collectEvidence(producer, contents, powerLoss))
                         .toList(),
-                Optional.of(topic).filter(name -> wasAutoCreated));
+                wasAutoCreated);
     }
 
     private static Evidence collectEvidence(ProducerCheck producer, WrittenContents contents, PowerLoss powerLoss) {

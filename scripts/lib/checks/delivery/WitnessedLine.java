@@ -51,33 +51,29 @@ record WitnessedLine(
 
     /** Parses the fields of a line. Returns empty if the line is malformed. */
     static Optional<WitnessedLine> parse(Map<String, Object> line) {
-        if (!hasRequiredFields(line)) {
+        if (!(line.get("seq") instanceof Integer seq)
+                || !(line.get("partition") instanceof Integer partition)
+                || !(line.get("at") instanceof Long timeMicros)
+                || !(line.get("records") instanceof String records)) {
+            return Optional.empty();
+        }
+        if (seq <= 0 || partition < 0 || partition > ProducerLedger.MAX_PARTITION) {
             return Optional.empty();
         }
 
         try {
             return Optional.of(new WitnessedLine(
-                    (int) line.get("seq"),
-                    (int) line.get("partition"),
+                    seq,
+                    partition,
                     line.get("offset") instanceof Number offset ? offset.longValue() : NO_OFFSET,
-                    (long) line.get("at"),
+                    timeMicros,
                     Outcome.parse(line),
                     Boolean.TRUE.equals(line.get("reusedNumber")),
                     line.get("commits") instanceof Number commits ? commits.longValue() : 0,
-                    decodeChecksums((String) line.get("records"))));
+                    decodeChecksums(records)));
         } catch (IllegalArgumentException invalidBase64) {
             return Optional.empty();
         }
-    }
-
-    private static boolean hasRequiredFields(Map<String, Object> line) {
-        return line.get("seq") instanceof Integer seq
-                && seq > 0
-                && line.get("partition") instanceof Integer partition
-                && partition >= 0
-                && partition <= ProducerLedger.MAX_PARTITION
-                && line.get("at") instanceof Long
-                && line.get("records") instanceof String;
     }
 
     private static long[] decodeChecksums(String base64) {
@@ -108,11 +104,13 @@ record WitnessedLine(
 
             if (isAcknowledged) {
                 ledger.acknowledged(seq, partition, firstOffset + i, timeMicros / MICROS_PER_MS);
-            } else if (hasFailed) {
-                witnessed.markRejected(seq, partition);
+                continue;
+            }
+
+            witnessed.markUnacknowledged(partition, seq, hasFailed);
+            if (hasFailed) {
                 ledger.failed(seq, NO_ATTEMPT);
             } else {
-                witnessed.markIndeterminate(seq, partition);
                 ledger.indeterminate(seq);
             }
         }

@@ -5,6 +5,7 @@ import java.util.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
@@ -20,13 +21,36 @@ public final class TopicReader {
     public static void read(Cli.Common common, LogCheck log) throws Exception {
         log.screen = Terminal.on(common.err);
         try (Admin admin = common.admin()) {
-            read(new ClusterTopic(common, admin, log.topic, log.topicId), log);
+            read(ClusterTopic.of(common, admin, log.topic, log.topicId), log);
         } catch (InterruptedException | InterruptException e) {
             Thread.interrupted();
             log.interrupt();
         } finally {
             log.screen.close();
         }
+    }
+
+    /** Marks the check as incomplete if its topic is missing or forbidden, so that other topics are still checked. */
+    public static void readTolerantly(Cli.Common common, LogCheck check) throws Exception {
+        try {
+            read(common, check);
+        } catch (Exception e) {
+            Cli.Exit exit = common.exit(e);
+            if (exit.code != Cli.INCOMPLETE && !isAccessDenied(e)) {
+                throw e;
+            }
+            check.incomplete.add(toClause(exit.getMessage()));
+        }
+    }
+
+    /** Removes the initial capital and the final period, because the verdict joins its reasons into one sentence. */
+    private static String toClause(String sentence) {
+        String text = sentence.replaceFirst("[.]$", "");
+        return text.substring(0, 1).toLowerCase(Locale.ROOT) + text.substring(1);
+    }
+
+    private static boolean isAccessDenied(Throwable e) {
+        return e instanceof AuthorizationException || (e.getCause() != null && isAccessDenied(e.getCause()));
     }
 
     /** Reads a topic of another kind. */

@@ -50,7 +50,6 @@ final class LogSweep {
 
     private long lastOffset = -1;
     private boolean isAtEnd;
-    private boolean isEndUnclear;
 
     /** A range beside the part of the log that was read. */
     private static final class Passage {
@@ -214,7 +213,6 @@ final class LogSweep {
         List<PartitionHistory.Finding> findings = new ArrayList<>();
         for (Passage passage : broken) {
             long records = passage.replaced + passage.cut;
-            isEndUnclear |= passage.isUnproven;
             if (records > 0 || passage.isSuperseded) lost.add(passage.span);
             if (passage.isUnproven) lost.add(passage.span.toEnd());
             if (records > 0) {
@@ -226,9 +224,9 @@ final class LogSweep {
         return findings;
     }
 
-    /** Returns, after {@link #findings}, whether it is unknown why the log's end lacks what was processed. */
+    /** Returns, after {@link #end}, whether it is unknown why the log's end lacks what was processed. */
     boolean isEndUnclear() {
-        return isEndUnclear;
+        return broken.stream().anyMatch(passage -> passage.isUnproven);
     }
 
     /**

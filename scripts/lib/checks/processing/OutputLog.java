@@ -13,9 +13,6 @@ import scripts.lib.checks.verdict.Findings;
 final class OutputLog extends LogCheck {
     private static final Pattern INPUT = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
-    /** How the group's transactions ended, as member:number. */
-    private final Map<String, String> outcomes;
-
     private final GroupLedger ledger;
     private final String group;
     private final Map<Integer, BitSet> once = new HashMap<>();
@@ -27,7 +24,6 @@ final class OutputLog extends LogCheck {
 
     OutputLog(GroupLedger ledger) {
         topic = ledger.head.output();
-        outcomes = ledger.outcomes;
         this.ledger = ledger;
         group = ledger.head.group() + "/";
     }
@@ -60,18 +56,15 @@ final class OutputLog extends LogCheck {
         Matcher parts = INPUT.matcher(input);
         if (!parts.matches() || !by.startsWith(group)) return;
         int partition = Integer.parseInt(parts.group(1));
-        long index = Long.parseLong(parts.group(2)) - ledger.startOf(partition);
+        long offset = Long.parseLong(parts.group(2));
+        long index = offset - ledger.startOf(partition);
         if (index < 0 || index > Integer.MAX_VALUE) {
             return; // of an earlier run of the group
         }
-        if ("aborted".equals(outcomes.get(by.substring(group.length())))) {
-            long offset = Long.parseLong(parts.group(2));
-            findings.add(
-                    ProcessingAnomaly.ABORTED_OUTPUT,
-                    partition,
-                    1,
-                    () -> ProcessingAnomaly.ABORTED_OUTPUT.example(
-                            partition, offset, "", by.substring(group.length())));
+        String batch = by.substring(group.length());
+        if ("aborted".equals(ledger.outcomes.get(batch))) {
+            ProcessingAnomaly anomaly = ProcessingAnomaly.ABORTED_OUTPUT;
+            findings.add(anomaly, partition, 1, () -> anomaly.example(partition, offset, "", batch));
         }
         BitSet seen = once.computeIfAbsent(partition, p -> new BitSet());
         if (seen.get((int) index)) {

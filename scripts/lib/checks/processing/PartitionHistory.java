@@ -1,7 +1,6 @@
 package scripts.lib.checks.processing;
 
 import java.util.*;
-import java.util.function.Predicate;
 
 /**
  * What a group did with a partition, in the order of the ledger's lines. It finds what the ledger alone can show; what
@@ -41,11 +40,11 @@ final class PartitionHistory {
     }
 
     final List<Finding> findings = new ArrayList<>();
+    final ProcessedRanges ranges = new ProcessedRanges();
     /** Whether the order of something depends on the clocks of several machines. */
     boolean dependsOnClocks;
 
     private final boolean hasOwners;
-    private final ProcessedRanges ranges = new ProcessedRanges();
     /** By where the group began: what it committed before it was reset to an earlier offset does not cover that. */
     private final NavigableMap<Long, CommitAdvances> advances = new TreeMap<>();
     /** What later commits may not be behind. */
@@ -206,14 +205,5 @@ final class PartitionHistory {
     /** Returns the highest offset that was processed; -1: none. */
     long lastProcessed() {
         return lastProcessed;
-    }
-
-    /**
-     * Returns what was processed, in the order of offsets.
-     *
-     * @param isAborted whether a transaction left no trace: then nothing was processed in it
-     */
-    Iterator<ProcessedRange> ranges(Predicate<String> isAborted) {
-        return ranges.inOrder(isAborted);
     }
 }

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -29,7 +30,7 @@ public final class ProcessingChecker extends LogCheck {
     /** Partitions of which the log is proved to end where it was read to. */
     private final Set<Integer> ended = new HashSet<>();
     /** The epochs of the records before the committed offsets, where they are known. */
-    private Map<TopicPartition, Integer> committedEpochs = Map.of();
+    Map<TopicPartition, Integer> committedEpochs = Map.of();
     /** The group's offsets when the ledger had been read: it may still work. */
     private Map<TopicPartition, Long> committedLater;
 
@@ -84,7 +85,7 @@ public final class ProcessingChecker extends LogCheck {
         }
         ProcessingChecker checker = new ProcessingChecker(ledger, committed, output);
         checker.topicId = topic.id();
-        checker.committedIn(epochs);
+        checker.committedEpochs = epochs;
         if (output == null || !output.interrupted) {
             try (Admin admin = common.admin()) {
                 boolean compacted =
@@ -114,11 +115,6 @@ public final class ProcessingChecker extends LogCheck {
             }
         });
         return epochs;
-    }
-
-    /** Takes the epochs of the records before the committed offsets. */
-    void committedIn(Map<TopicPartition, Integer> epochs) {
-        committedEpochs = epochs;
     }
 
     /** Takes the group's offsets as they were after the ledger was read, and whether the topic may be compacted. */
@@ -157,11 +153,11 @@ public final class ProcessingChecker extends LogCheck {
 
     @Override
     public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+        boolean isAborting = ledger.head.mode() == ProcessingMode.EXACTLY_ONCE;
+        Predicate<String> isAborted = batch -> isAborting && "aborted".equals(ledger.outcomes.get(batch));
         starts.forEach((p, start) -> {
             int partition = p.partition();
-            boolean isAborting = ledger.head.mode() == ProcessingMode.EXACTLY_ONCE;
-            Iterator<ProcessedRange> ranges =
-                    history(partition).ranges(batch -> isAborting && "aborted".equals(ledger.outcomes.get(batch)));
+            Iterator<ProcessedRange> ranges = history(partition).ranges.inOrder(isAborted);
             sweeps.put(partition, new LogSweep(ranges, start, compacted, (offset, epoch, key, processing) -> {
                 judge(partition, offset, isCommittedPast(partition, offset, epoch), key, processing);
             }));

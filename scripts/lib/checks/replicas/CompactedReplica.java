@@ -1,12 +1,11 @@
 package scripts.lib.checks.replicas;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.*;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.apache.kafka.common.record.internal.*;
 import org.apache.kafka.common.record.internal.Record;
+import scripts.lib.core.util.Checksum;
 
 /**
  * The latest value of each key in a replica of a compacted topic: nodes compact at other times, so that older values
@@ -53,8 +52,8 @@ final class CompactedReplica {
                 : latest;
         for (Record record : batch) {
             if (record.hasKey()) {
-                Long value = record.hasValue() ? checksum(record.value()) : null;
-                values.put(hash(record.key()), new Latest(record.offset(), value));
+                Long value = record.hasValue() ? Checksum.of(record.value()) : null;
+                values.put(Checksum.of(record.key()), new Latest(record.offset(), value));
             }
         }
     }
@@ -67,16 +66,6 @@ final class CompactedReplica {
 
     private static Latest later(Latest one, Latest other) {
         return one.offset > other.offset ? one : other;
-    }
-
-    private static long hash(ByteBuffer key) {
-        return (long) key.hashCode() << 32 | checksum(key);
-    }
-
-    private static long checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return crc.getValue();
     }
 
     /** Forgets deleted keys, and what is older than an offset. */

@@ -40,8 +40,8 @@ final class ContainerDisks implements Closeable {
         try {
             String ours = "label=com.docker.compose.project=kraft-lab";
             String label = "label=kraft-lab.node=" + node;
-            String container =
-                    docker("ps", "-aq", "--filter", ours, "--filter", label).strip();
+            List<String> command = List.of("docker", "ps", "-aq", "--filter", ours, "--filter", label);
+            String container = DockerCommand.run(Map.of(), command).strip();
             boolean isOfTheCluster = !container.isEmpty()
                     && LocalNode.properties(copy(container, "meta.properties", node))
                             .getProperty("cluster.id")
@@ -56,14 +56,8 @@ final class ContainerDisks implements Closeable {
         Path folder = copies.resolve("" + node);
         OwnFiles.delete(folder);
         Files.createDirectory(folder);
-        docker("cp", container + ":" + DATA + name, folder.toString());
+        DockerCommand.run(Map.of(), List.of("docker", "cp", container + ":" + DATA + name, folder.toString()));
         return folder.resolve(name);
-    }
-
-    private static String docker(String... command) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("docker"));
-        all.addAll(List.of(command));
-        return DockerCommand.run(Map.of(), all);
     }
 
     @Override

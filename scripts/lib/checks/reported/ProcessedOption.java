@@ -33,10 +33,8 @@ public final class ProcessedOption {
 
     /** Creates a new collector for the reported IDs. Returns empty if the option wasn't given. */
     public Optional<ReportedRecords> newCollector(Guarantee guarantee) {
-        if (pattern == null && group != null) {
-            throw new Cli.Exit(Cli.USAGE, "--processed-group has no effect on its own. Add --processed.");
-        }
         if (pattern == null) {
+            Cli.require(group == null, "--processed-group has no effect on its own. Add --processed.");
             return Optional.empty();
         }
 

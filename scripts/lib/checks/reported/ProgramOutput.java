@@ -52,7 +52,6 @@ public final class ProgramOutput {
     /** The number of lines in the current chunk that reported records. */
     private int reportingLines;
 
-    private boolean hasReportedRecords;
     private long lastReadNanos;
 
     /** The number of reads that reported records and looked like unbuffered output. */
@@ -110,7 +109,7 @@ public final class ProgramOutput {
         reportingLines = 0;
         lines.accept(bytes, length);
         trackBuffering(length);
-        if (length > 0 && hasReportedRecords) {
+        if (length > 0 && reportingBytes > 0) {
             bursts.addRead(arrivalMs, System.currentTimeMillis(), length, bytes[length - 1] == '\n');
         }
     }
@@ -130,7 +129,7 @@ public final class ProgramOutput {
     /** Returns true if the output is demonstrably unbuffered, or if this stream hasn't reported any records. */
     synchronized boolean isUnbuffered() {
         long maxReadsIfBuffered = MAX_INCONCLUSIVE_READS + reportingBytes / MIN_BUFFERED_BLOCK_BYTES;
-        return !hasReportedRecords || unbufferedReads > maxReadsIfBuffered;
+        return reportingBytes == 0 || unbufferedReads > maxReadsIfBuffered;
     }
 
     /** Returns true if the program demonstrably flushes the lines of each batch itself. */
@@ -169,7 +168,6 @@ public final class ProgramOutput {
             return;
         }
 
-        hasReportedRecords = true;
         reportingBytes += bytesRead;
         if (reportingLines == 1 || isBackToBack) {
             unbufferedReads++;

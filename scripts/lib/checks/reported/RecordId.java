@@ -30,9 +30,7 @@ public record RecordId(Pattern valuePattern, String header) {
 
     /** Validates the values of --id-in-value and --id-in-header, of which either or both may be null. */
     public static RecordId of(Pattern valuePattern, String header) {
-        if (valuePattern != null && header != null) {
-            throw new Cli.Exit(Cli.USAGE, "Use either --id-in-header or --id-in-value, not both.");
-        }
+        Cli.require(valuePattern == null || header == null, "Use either --id-in-header or --id-in-value, not both.");
         if (valuePattern != null && valuePattern.matcher("").groupCount() == 0) {
             throw new Cli.Exit(Cli.USAGE, "--id-in-value needs a capturing group around the ID, as in 'id=(\\w+)'.");
         }

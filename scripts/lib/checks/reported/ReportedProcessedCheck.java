@@ -10,11 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.CommittedOffsets;
-import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicQuery;
+import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
@@ -70,7 +69,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
             List<CommittedOffsets> allCommits,
             String whyLinesMayBeLost)
             throws Exception {
-        Reader reader = check -> TolerantTopicReader.read(common, check);
+        Reader reader = check -> TopicReader.readTolerantly(common, check);
         List<ReportedVerdict> verdicts = check(allCommits, reported, recordId, whyLinesMayBeLost, reader);
         verdicts.forEach(verdict -> emit(common, verdict));
         return verdicts;
@@ -354,21 +353,21 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     @Override
-    boolean isInScope(ConsumerRecord<byte[], Long> record) {
-        return isCommittedBetween(record.partition(), record.offset(), record.offset() + 1);
-    }
+    void onRecord(int partition, long offset, RecordContent content) {
+        if (!isCommittedBetween(partition, offset, offset + 1)) {
+            return;
+        }
 
-    @Override
-    void onReportedRecord(ConsumerRecord<byte[], Long> record, ReportedRecord report) {
-        skips.addReported(record.partition(), record.offset(), report.firstLineNumber);
-    }
+        Optional<ReportedRecord> report = matches.add(content);
+        if (report.isPresent()) {
+            skips.addReported(partition, offset, report.get().firstLineNumber);
+            return;
+        }
 
-    @Override
-    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {
         unreportedRecords++;
-        skips.addUnreported(record.partition(), record.offset());
+        skips.addUnreported(partition, offset);
         if (examples.size() < MAX_EXAMPLES) {
-            examples.add(new UnreportedRecord(record.partition(), record.offset(), content));
+            examples.add(new UnreportedRecord(partition, offset, content));
         }
     }
 }

@@ -70,11 +70,8 @@ public final class ReportedRecords {
     }
 
     static void requireCapturingGroup(String option, Pattern pattern) {
-        if (pattern.matcher("").groupCount() > 0) {
-            return;
-        }
-        throw new Cli.Exit(
-                Cli.USAGE,
+        Cli.require(
+                pattern.matcher("").groupCount() > 0,
                 "The " + option + " pattern '" + pattern + "' has no capturing group. Put parentheses"
                         + " around the record's ID, as in 'order (\\S+) stored'.");
     }

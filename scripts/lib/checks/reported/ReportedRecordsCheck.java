@@ -53,28 +53,11 @@ abstract class ReportedRecordsCheck extends LogCheck {
     @Override
     public final void record(ConsumerRecord<byte[], Long> record) {
         byte[] value = record.value() == null ? null : pendingValues.remove(record.value());
-        if (!isInScope(record)) {
-            return;
-        }
-
-        RecordContent content = new RecordContent(record.key(), value, record.headers());
-        onRecord(record.partition(), content);
-        matches.add(content)
-                .ifPresentOrElse(report -> onReportedRecord(record, report), () -> onUnreportedRecord(record, content));
+        onRecord(record.partition(), record.offset(), new RecordContent(record.key(), value, record.headers()));
     }
 
-    /** Returns false for records that the check ignores. */
-    boolean isInScope(ConsumerRecord<byte[], Long> record) {
-        return true;
-    }
-
-    /** Receives every record, whether or not the program reported it. */
-    void onRecord(int partition, RecordContent content) {}
-
-    void onReportedRecord(ConsumerRecord<byte[], Long> record, ReportedRecord report) {}
-
-    /** Receives every record that the program didn't report. */
-    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {}
+    /** Receives every record, and adds it to {@link #matches} if the check covers it. */
+    abstract void onRecord(int partition, long offset, RecordContent content);
 
     /** Returns an example about a reported ID. Examples are sorted by "offset", so that field holds the line number. */
     static EventFields example(ReportedAnomaly anomaly, ReportedRecord record) {

@@ -52,11 +52,9 @@ public final class ReportedRecordsOptions {
         processed = processedOption.newCollector(guarantee).orElse(null);
 
         storedOptions.requireUsable(isRequested());
-        if (log != null && !isRequested()) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "--log has no effect on its own. Add --stored or --processed to specify which lines to look for.");
-        }
+        Cli.require(
+                log == null || isRequested(),
+                "--log has no effect on its own. Add --stored or --processed to specify which lines to look for.");
         if (log == null && isRequested() && !canCaptureOutput) {
             throw new Cli.Exit(
                     Cli.USAGE,

@@ -11,8 +11,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.checks.log.LogCheck;
-import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicQuery;
+import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
@@ -86,7 +86,7 @@ public final class ReportedStoredCheck {
     public static ReportedVerdict run(
             Cli.Common common, ReportedRecords reported, RecordId recordId, Set<String> topics, EndOffsets startOffsets)
             throws Exception {
-        ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
+        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(common, check);
         ReportedVerdict verdict = new ReportedStoredCheck(reported, recordId, startOffsets, reader).check(topics);
         common.emit("said-verdict", verdict.fields().toArray());
         return verdict;
@@ -96,7 +96,7 @@ public final class ReportedStoredCheck {
     public static ReportedVerdict run(
             Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, RecordIdListener listener)
             throws Exception {
-        ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
+        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(common, check);
         EndOffsets emptyTopic = new EndOffsets(Map.of(), Map.of());
         ReportedStoredCheck stored = new ReportedStoredCheck(reported, recordId, emptyTopic, reader);
         stored.listener = listener;
@@ -283,7 +283,8 @@ public final class ReportedStoredCheck {
         }
 
         @Override
-        void onRecord(int partition, RecordContent content) {
+        void onRecord(int partition, long offset, RecordContent content) {
+            matches.add(content);
             if (startOffsets.isUnknown(new TopicPartition(topic, partition))) {
                 doubts.add("partition " + partition + " of " + topic + " was unavailable when the program started, so"
                         + " older records may hide a loss");
@@ -347,8 +348,8 @@ public final class ReportedStoredCheck {
         }
 
         @Override
-        void onRecord(int partition, RecordContent content) {
-            previous.onRecord(partition, content);
+        void onRecord(int partition, long offset, RecordContent content) {
+            previous.onRecord(partition, offset, content);
         }
 
         @Override

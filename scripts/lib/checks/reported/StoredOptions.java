@@ -39,20 +39,15 @@ public final class StoredOptions {
         if (stored != null) {
             ReportedRecords.requireCapturingGroup("--stored", stored);
         }
-        if (idInHeader != null && idInValue != null) {
-            throw new Cli.Exit(Cli.USAGE, "Use either --id-in-header or --id-in-value, not both.");
-        }
+        Cli.require(idInHeader == null || idInValue == null, "Use either --id-in-header or --id-in-value, not both.");
         if (idInValue != null) {
             ReportedRecords.requireCapturingGroup("--id-in-value", idInValue);
         }
 
         String idOption = recordId().optionName();
-        if (idOption != null && !isIdNeeded) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    idOption + " has no effect on its own. Add --stored to check the records that your program"
-                            + " reports.");
-        }
+        Cli.require(
+                idOption == null || isIdNeeded,
+                idOption + " has no effect on its own. Add --stored to check the records that your program reports.");
     }
 
     public RecordId recordId() {

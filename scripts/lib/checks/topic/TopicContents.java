@@ -34,7 +34,7 @@ public final class TopicContents extends LogCheck {
     private final List<Part> parts = new ArrayList<>();
     private final Map<Integer, Long> openFrom = new TreeMap<>();
     private final Findings<TopicVerdict.Finding> findings = new Findings<>(EnumSet.allOf(TopicVerdict.Finding.class));
-    private boolean compacted;
+    boolean compacted;
     private long read;
     private long numbered;
     private long withoutKey;
@@ -79,12 +79,10 @@ public final class TopicContents extends LogCheck {
     public TopicContents(String topic, Pattern numbering, boolean uniqueKeys, long bytes) {
         isNumbered = numbering != null;
         identity = isNumbered ? numbering : Pattern.compile(IDENTITY);
-        if (identity.matcher("").groupCount() < 2) {
-            throw new Cli.Exit(
-                    2,
-                    "--identity needs two capturing groups: one for the producer and one for the sequence number."
-                            + " Use a pattern such as '(.*)-([0-9]+)'.");
-        }
+        Cli.require(
+                identity.matcher("").groupCount() >= 2,
+                "--identity needs two capturing groups: one for the producer and one for the sequence number."
+                        + " Use a pattern such as '(.*)-([0-9]+)'.");
         this.topic = topic;
         this.uniqueKeys = uniqueKeys;
         this.bytes = bytes;
@@ -100,11 +98,7 @@ public final class TopicContents extends LogCheck {
     @Override
     public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) throws Exception {
         room(ends.keySet().stream().mapToLong(p -> ends.get(p) - starts.get(p)).sum());
-        compacted(new TopicQuery(admin, topic).isCompacted().orElse(false)); // Then a gap is not explained.
-    }
-
-    void compacted(boolean compacted) {
-        this.compacted = compacted;
+        compacted = new TopicQuery(admin, topic).isCompacted().orElse(false); // Then a gap is not explained.
     }
 
     /** Makes room for the keys of so many records. */
@@ -191,8 +185,7 @@ public final class TopicContents extends LogCheck {
             found(TopicVerdict.Finding.DUPLICATE, r);
             return;
         }
-        KeyTable.Numbers numbers = producers.get(producer);
-        if (numbers == null && producers.size() == PRODUCERS) {
+        if (producers.size() == PRODUCERS && !producers.containsKey(producer)) {
             incomplete.add("only the first " + PRODUCERS + " producers were checked for reordered and"
                     + " missing sequence numbers");
             return;
@@ -200,10 +193,7 @@ public final class TopicContents extends LogCheck {
         if (keys.isFull()) { // It may be a copy of one that could not be kept.
             return;
         }
-        if (numbers == null) {
-            numbers = new KeyTable.Numbers();
-            producers.put(producer, numbers);
-        }
+        KeyTable.Numbers numbers = producers.computeIfAbsent(producer, name -> new KeyTable.Numbers());
         if (numbers.add(r.partition(), number)) found(TopicVerdict.Finding.REORDERED, r);
     }
 
@@ -225,12 +215,8 @@ public final class TopicContents extends LogCheck {
 
     @Override
     protected void uncommitted(ConsumerRecord<byte[], Long> r) {
-        uncommitted(r.partition(), r.offset());
-    }
-
-    void uncommitted(int partition, long offset) {
-        Part part = part(partition);
-        if (offset < position(partition)) {
+        Part part = part(r.partition());
+        if (r.offset() < position(r.partition())) {
             part.ended++;
         } else {
             part.open++;

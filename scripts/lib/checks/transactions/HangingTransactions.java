@@ -14,20 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /** Finds transactions that are open in a partition although their coordinator will never write a marker there. */
-final class HangingTransactions {
+record HangingTransactions(Admin admin, Map<Long, String> transactionalIdsByProducerId) {
     /** In these states, the coordinator has already written every marker of the producer's last transaction. */
     private static final Set<TransactionState> FINISHED_STATES =
             Set.of(TransactionState.EMPTY, TransactionState.COMPLETE_COMMIT, TransactionState.COMPLETE_ABORT);
 
     record OpenTransaction(String transactionalId, TopicPartition partition, long firstOffset) {}
-
-    private final Admin admin;
-    private final Map<Long, String> transactionalIdsByProducerId;
-
-    HangingTransactions(Admin admin, Map<Long, String> transactionalIdsByProducerId) {
-        this.admin = admin;
-        this.transactionalIdsByProducerId = transactionalIdsByProducerId;
-    }
 
     List<OpenTransaction> findIn(Set<TopicPartition> partitions) throws ExecutionException, InterruptedException {
         List<OpenTransaction> hanging = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.checks.log.TolerantTopicReader;
+import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.transactions.RecordedTransaction.Batch;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
@@ -25,41 +25,37 @@ import scripts.lib.core.events.EventFields;
 
 /** Compares the transactions in witness ledgers with what a read_committed consumer receives. */
 public final class TransactionCheck {
-    private final List<RecordedTransaction> transactions;
-    private final Set<String> incomplete;
+    private final List<RecordedTransaction> transactions = new ArrayList<>();
+    private final Set<String> incomplete = new LinkedHashSet<>();
     private final Map<String, BatchVisibility> logsByTopic = new TreeMap<>();
     private final Findings<TransactionAnomaly> findings = new Findings<>(EnumSet.allOf(TransactionAnomaly.class));
     private boolean isInterrupted;
 
-    private TransactionCheck(List<RecordedTransaction> transactions, Set<String> incomplete) {
-        this.transactions = transactions;
-        this.incomplete = incomplete;
-    }
+    private TransactionCheck() {}
 
     /** Emits and returns the verdict. There is none if the ledgers have no transactions in the selected topics. */
     public static Optional<TransactionVerdict> run(Cli.Common common, List<File> ledgers, Predicate<String> isSelected)
             throws Exception {
-        Set<String> problems = new LinkedHashSet<>();
-        List<RecordedTransaction> transactions = new ArrayList<>();
+        TransactionCheck check = new TransactionCheck();
         for (File ledger : ledgers) {
-            transactions.addAll(RecordedTransaction.readAll(ledger, isSelected, problems));
+            check.transactions.addAll(RecordedTransaction.readAll(ledger, isSelected, check.incomplete));
         }
-        if (transactions.isEmpty() && problems.isEmpty()) {
+        if (check.transactions.isEmpty() && check.incomplete.isEmpty()) {
             return Optional.empty();
         }
 
-        TransactionVerdict verdict = new TransactionCheck(transactions, problems).check(common);
+        TransactionVerdict verdict = check.verdict(common);
         common.emit("transaction-verdict", verdict.fields().toArray());
         return Optional.of(verdict);
     }
 
-    private TransactionVerdict check(Cli.Common common) throws Exception {
+    private TransactionVerdict verdict(Cli.Common common) throws Exception {
         transactions.stream()
                 .flatMap(transaction -> transaction.topics().stream())
                 .forEach(topic -> logsByTopic.computeIfAbsent(topic, name -> new BatchVisibility(name, transactions)));
         for (BatchVisibility log : logsByTopic.values()) {
             if (!isInterrupted) {
-                TolerantTopicReader.read(common, log);
+                TopicReader.readTolerantly(common, log);
                 log.incomplete.forEach(reason -> incomplete.add(log.topic + ": " + reason));
                 isInterrupted = log.interrupted;
             }

@@ -92,10 +92,9 @@ public final class JUnitReport {
                     "Cannot create the directory of " + file + ": " + OwnFiles.reason(e)
                             + ". Choose another file with --junit.");
         }
-        if (!Files.isWritable(Files.exists(file) ? file : directory)) {
-            throw new Cli.Exit(
-                    Cli.USAGE, "You don't have permission to write " + file + ". Choose another file with --junit.");
-        }
+        Cli.require(
+                Files.isWritable(Files.exists(file) ? file : directory),
+                "You don't have permission to write " + file + ". Choose another file with --junit.");
         OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "a JUnit XML report", XML_PREFIX);
     }
 

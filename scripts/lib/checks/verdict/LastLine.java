@@ -19,12 +19,8 @@ final class LastLine {
      *
      * @param sentence has no period at its end
      * @param mainClauses the most important first; the first one is cut short if it doesn't fit on its own
+     * @param caveat ends the last line, however much else has to be left out
      */
-    static List<String> of(String result, String sentence, List<String> mainClauses) {
-        return of(result, sentence, mainClauses, Optional.empty());
-    }
-
-    /** The last line ends with the caveat, however much else has to be left out. */
     static List<String> of(String result, String sentence, List<String> mainClauses, Optional<String> caveat) {
         String ending = caveat.map(clause -> SEPARATOR + clause).orElse("") + ".";
         String whole = result + ": " + sentence + ending;

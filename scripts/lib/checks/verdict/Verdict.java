@@ -103,7 +103,7 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
         limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
-        LastLine.of(outcome().result.name(), sentence(), mainClauses())
+        LastLine.of(outcome().result.name(), sentence(), mainClauses(), Optional.empty())
                 .forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.*;
 
 /** Checks the verdict when the log ends before, or starts after, acknowledged offsets, or has aborted records. */
@@ -142,7 +143,7 @@ class CheckerLogRangeTest extends CheckerFixture {
         for (int seq = 1; seq <= 4; seq++) w.acknowledged(seq, 0, seq - 1, 0);
         log(0, "run/p/1", null, null, null, null); // 2 and 3 aborted, 4 missing, a control record
         assertEquals(1, checker.uncommittedFrom(0));
-        for (int seq = 2; seq <= 3; seq++) checker.uncommitted(0, seq - 1, ("run/p/" + seq).getBytes(UTF_8));
+        for (int seq = 2; seq <= 3; seq++) readUncommitted(checker, seq - 1, "run/p/" + seq);
         expect("fail", "LOST", 1, "ABORTED", 2);
     }
 
@@ -152,7 +153,7 @@ class CheckerLogRangeTest extends CheckerFixture {
         var w = written(true);
         for (int seq = 1; seq <= 3; seq++) w.acknowledged(seq, 0, seq - 1, 0);
         log(0, "run/p/1", null, null, null);
-        checker.uncommitted(0, 1, "run/p/2".getBytes(UTF_8));
+        readUncommitted(checker, 1, "run/p/2");
         checker.gapsKnownTo(0, 2);
         expect("incomplete", "ABORTED", 1, "UNSEEN", 1);
     }
@@ -165,9 +166,9 @@ class CheckerLogRangeTest extends CheckerFixture {
         w.acknowledged(2, 0, 1, 0); // aborted, then sent again without an acknowledgement
         log(0, null, null, "run/p/1", "run/p/2", null);
         assertEquals(0, checker.uncommittedFrom(0));
-        checker.uncommitted(0, 0, "run/p/1".getBytes(UTF_8));
-        checker.uncommitted(0, 1, "run/p/2".getBytes(UTF_8));
-        for (int seq = 1; seq <= 2; seq++) checker.uncommitted(0, seq + 1, ("run/p/" + seq).getBytes(UTF_8));
+        readUncommitted(checker, 0, "run/p/1");
+        readUncommitted(checker, 1, "run/p/2");
+        for (int seq = 1; seq <= 2; seq++) readUncommitted(checker, seq + 1, "run/p/" + seq);
         expect("pass");
     }
 
@@ -177,5 +178,9 @@ class CheckerLogRangeTest extends CheckerFixture {
         log(0, "run/p/1", null);
         assertEquals(-1, checker.uncommittedFrom(0));
         expect("pass");
+    }
+
+    private static void readUncommitted(DeliveryChecker checker, long offset, String key) {
+        checker.uncommitted(new ConsumerRecord<>("t", 0, offset, key.getBytes(UTF_8), null));
     }
 }

@@ -4,7 +4,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
@@ -54,8 +53,7 @@ public final class PlantedVerdicts {
 
         return new DeliveryVerdict(
                 outcome(lost),
-                new DeliveryVerdict.Scope(
-                        topic, List.of("r/p"), new WitnessedClients(List.of(producers), Optional.empty())),
+                new DeliveryVerdict.Scope(topic, List.of("r/p"), new WitnessedClients(List.of(producers), false)),
                 new ProducerLedger.Counts(acknowledged, 0, 0, 0),
                 new DeliveryVerdict.LogCounts(acknowledged - lost, 0, 0, 0, 0, 0),
                 new LongSummaryStatistics(),

@@ -128,7 +128,7 @@ class CheckTopicTest {
         log(0, "r/p/1", null, null, "r/p/2", null);
         assertTrue(expect("incomplete", "GAP", 3).incomplete().get(0).contains("3 offsets"), "the last one as well");
         contents = new TopicContents("t", null, false, 1 << 20);
-        contents.compacted(true);
+        contents.compacted = true;
         begun = false;
         log(0, "r/p/1", null, null, "r/p/2");
         expect("pass", "GAP", 2);
@@ -137,7 +137,7 @@ class CheckTopicTest {
     /** Plants the second read of partition 0 with read_uncommitted: the offsets of its records. */
     private void uncommitted(long from, int... offsets) {
         assertEquals(from, contents.uncommittedFrom(0));
-        for (int offset : offsets) contents.uncommitted(0, offset);
+        for (int offset : offsets) contents.uncommitted(new ConsumerRecord<>("t", 0, offset, null, null));
     }
 
     @Test

@@ -223,7 +223,9 @@ public class CompareSettings implements Callable<Integer> {
     private Map<String, String> byLetter() {
         List<String> all = Arrays.asList(a, b, c, d, e, f);
         if (!settings.isEmpty()) {
-            requireNone(all);
+            Cli.require(
+                    all.stream().allMatch(Objects::isNull),
+                    "The options --a through --f can't be combined with --setting. Use --setting for every setting.");
             all = settings;
         }
         Map<String, String> byLetter = new TreeMap<>();
@@ -236,21 +238,11 @@ public class CompareSettings implements Callable<Integer> {
         return byLetter;
     }
 
-    private static void requireNone(List<String> lettered) {
-        if (lettered.stream().anyMatch(Objects::nonNull)) {
-            throw new Cli.Exit(
-                    2,
-                    "The options --a through --f can't be combined with --setting. Use --setting for every setting.");
-        }
-    }
-
     private static Map<String, String> properties(String setting) {
         Map<String, String> properties = new LinkedHashMap<>();
         for (String pair : setting.isBlank() ? new String[0] : setting.trim().split("\\s+")) {
             int equals = pair.indexOf('=');
-            if (equals < 1) {
-                throw new Cli.Exit(2, "'" + pair + "' in '" + setting + "' must have the form NAME=VALUE.");
-            }
+            Cli.require(equals >= 1, "'" + pair + "' in '" + setting + "' must have the form NAME=VALUE.");
             properties.put(pair.substring(0, equals), pair.substring(equals + 1));
         }
         return properties;

@@ -302,15 +302,12 @@ class FindMaxRate implements Callable<Integer> {
             throw new Cli.Exit(2, "--from must be greater than 0, and --step must be at least 100ms.");
         }
         for (PerfTest.Objective objective : objectives) {
-            if (objective.kind() == PerfTest.Kind.E2E && !load.e2e) {
-                throw new Cli.Exit(2, "--slo " + objective.text() + " needs --e2e.");
-            }
-            if (objective.atLeast()) {
-                throw new Cli.Exit(
-                        2,
-                        "--slo " + objective.text() + " can't be used, because the rate is what this command searches"
-                                + " for. Specify a latency SLO, such as p99=50ms.");
-            }
+            String option = "--slo " + objective.text();
+            Cli.require(objective.kind() != PerfTest.Kind.E2E || load.e2e, option + " needs --e2e.");
+            Cli.require(
+                    !objective.atLeast(),
+                    option + " can't be used, because the rate is what this command searches for. Specify a latency"
+                            + " SLO, such as p99=50ms.");
         }
         if (maxDuration == null) maxDuration = duration.multipliedBy(STEPS);
     }

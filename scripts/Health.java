@@ -84,11 +84,10 @@ public class Health implements Callable<Integer> {
 
     private static int parseNodeId(String argument) {
         String id = NodeName.toId(argument);
-        if (id.matches("\\d{1,9}")) {
-            return Integer.parseInt(id);
-        }
-        throw new Cli.Exit(
-                Cli.USAGE, "'" + argument + "' isn't a valid node ID. Specify the node by its ID, as in --restart 2.");
+        Cli.require(
+                id.matches("\\d{1,9}"),
+                "'" + argument + "' isn't a valid node ID. Specify the node by its ID, as in --restart 2.");
+        return Integer.parseInt(id);
     }
 
     private void print(HealthScreen screen, Optional<RestartForecast> forecast) {

@@ -35,8 +35,7 @@ class GroupMember implements Runnable {
      * @param outputTopic null: none
      * @param work how long it takes to process a record
      */
-    record Settings(
-            String topic, String group, ProcessingMode mode, String outputTopic, Duration work, Clients clients) {}
+    record Settings(String topic, String group, String outputTopic, Duration work, Clients clients) {}
 
     /** The properties of the clients. */
     record Clients(Map<String, Object> consumer, Map<String, Object> producer) {}
@@ -178,6 +177,14 @@ class GroupMember implements Runnable {
     void process(ConsumerRecord<byte[], byte[]> record) throws Exception {
         if (!settings.work.isZero()) TimeUnit.NANOSECONDS.sleep(settings.work.toNanos());
         ledger.processed(record);
+    }
+
+    /** Processes the records of a poll, and writes them to the ledger. */
+    void processAndFlush(ConsumerRecords<byte[], byte[]> records) throws Exception {
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+            process(record);
+        }
+        ledger.flush();
     }
 
     /** Asks again for as long as nobody answers in time; a member that is told to leave gives up. */

@@ -66,14 +66,9 @@ final class MemberModes {
         @Override
         public void accept(ConsumerRecords<byte[], byte[]> records) throws Exception {
             switch (member.commit(records.nextOffsets())) {
-                case CONFIRMED -> process(records);
+                case CONFIRMED -> member.processAndFlush(records);
                 default -> member.seek(firstOffsets(records)); // of those that are still this member's
             }
-        }
-
-        private void process(ConsumerRecords<byte[], byte[]> records) throws Exception {
-            for (ConsumerRecord<byte[], byte[]> record : records) member.process(record);
-            member.ledger.flush();
         }
     }
 
@@ -98,8 +93,7 @@ final class MemberModes {
         public void accept(ConsumerRecords<byte[], byte[]> records) {
             worker.execute(() -> {
                 try {
-                    for (ConsumerRecord<byte[], byte[]> record : records) member.process(record);
-                    member.ledger.flush();
+                    member.processAndFlush(records);
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }

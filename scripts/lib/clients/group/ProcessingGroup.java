@@ -207,8 +207,8 @@ public final class ProcessingGroup {
 
     private GroupMember newMember(String id) throws IOException {
         var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(common.client("acks", "all")));
-        var settings = new GroupMember.Settings(
-                options.topic, options.group, options.mode, options.outputTopic, options.work, clients);
+        var settings =
+                new GroupMember.Settings(options.topic, options.group, options.outputTopic, options.work, clients);
         GroupMember.Notes notes = new GroupMember.Notes(options.ledgerFile, this::emit);
         if (options.protocol == GroupProtocol.SHARE) return new ShareMember(settings, id, notes);
         return new GroupMember(

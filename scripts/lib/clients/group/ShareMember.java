@@ -27,9 +27,7 @@ final class ShareMember extends GroupMember {
 
     private void poll(KafkaShareConsumer<byte[], byte[]> consumer) throws Exception {
         try {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
-            for (ConsumerRecord<byte[], byte[]> record : records) process(record);
-            ledger.flush();
+            processAndFlush(consumer.poll(Duration.ofMillis(100)));
             consumer.commitSync(); // acknowledges what the poll returned
         } catch (RetriableException again) {
             // what is not acknowledged is delivered again

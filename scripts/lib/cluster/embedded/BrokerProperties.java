@@ -39,11 +39,9 @@ public final class BrokerProperties {
     /** Throws {@link Cli.Exit} if a setting can't be changed. */
     public void validate() {
         for (String key : values.keySet()) {
-            if (!key.matches("[\\w.-]+")) {
-                throw new Cli.Exit(
-                        Cli.USAGE,
-                        "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
-            }
+            Cli.require(
+                    key.matches("[\\w.-]+"),
+                    "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
             if (RESERVED.matcher(key).matches()) {
                 throw new Cli.Exit(Cli.USAGE, "kraft-lab sets " + key + " itself. Remove it from --broker-property.");
             }

@@ -10,23 +10,17 @@ import scripts.lib.core.cli.Cli;
 
 /** What 'cluster' does. */
 public enum ClusterAction {
-    UP(false),
-    DOWN(false),
-    DELETE(false),
-    STATUS(false),
-    LOGS(true),
-    DOWNLOAD(false),
-    ADD_CONTROLLER(false),
-    REMOVE_CONTROLLER(true),
-    REPLACE_CONTROLLER(true),
-    UPGRADE(true),
-    UPGRADE_FEATURES(false);
-
-    private final boolean takesNode;
-
-    ClusterAction(boolean takesNode) {
-        this.takesNode = takesNode;
-    }
+    UP,
+    DOWN,
+    DELETE,
+    STATUS,
+    LOGS,
+    DOWNLOAD,
+    ADD_CONTROLLER,
+    REMOVE_CONTROLLER,
+    REPLACE_CONTROLLER,
+    UPGRADE,
+    UPGRADE_FEATURES;
 
     @Override
     public String toString() {
@@ -35,12 +29,10 @@ public enum ClusterAction {
 
     /** Refuses a node where the action takes none. */
     public void requireArguments(String node) {
-        if (node != null && !takesNode) {
-            throw new Cli.Exit(
-                    2,
-                    "'cluster " + this + "' doesn't take a node name. Remove the argument '" + Cli.printable(node)
-                            + "'.");
-        }
+        boolean takesNode = this == LOGS || this == REMOVE_CONTROLLER || this == REPLACE_CONTROLLER || this == UPGRADE;
+        Cli.require(
+                node == null || takesNode,
+                "'cluster " + this + "' doesn't take a node name. Remove the argument '" + Cli.printable(node) + "'.");
     }
 
     /** Returns the action of a name as it is typed. */

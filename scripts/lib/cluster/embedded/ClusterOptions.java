@@ -170,13 +170,10 @@ public final class ClusterOptions {
             add(all, NodeSpec.Role.CONTROLLER, count("--controllers", controllers));
         }
         ClusterShape.Security secured = Objects.requireNonNullElse(security, ClusterShape.Security.NONE);
-        if (expired && !secured.hasTls()) {
-            throw new Cli.Exit(2, "--expired requires TLS. Add --security tls or --security sasl-tls.");
-        }
-        if (secured != ClusterShape.Security.NONE && !kafka.equals(BrokerJars.OWN)) {
-            throw new Cli.Exit(
-                    2, "--security works only with Kafka " + BrokerJars.OWN + ". Remove the --kafka option.");
-        }
+        Cli.require(!expired || secured.hasTls(), "--expired requires TLS. Add --security tls or --security sasl-tls.");
+        Cli.require(
+                secured == ClusterShape.Security.NONE || kafka.equals(BrokerJars.OWN),
+                "--security works only with Kafka " + BrokerJars.OWN + ". Remove the --kafka option.");
         return new ClusterShape(all, secured);
     }
 

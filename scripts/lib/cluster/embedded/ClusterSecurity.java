@@ -21,8 +21,8 @@ import scripts.lib.core.os.OwnFiles;
  * are in the metadata that they are about to read: among them it is PLAIN, or certificates.
  */
 final class ClusterSecurity {
-    static final List<String> USERS = List.of("admin", "producer", "consumer");
     private static final String NODES = "nodes";
+    private static final List<String> USERS = List.of("admin", "producer", "consumer", NODES);
     private static final String SCRAM = "SCRAM-SHA-512";
     private static final String BEGINNING = "#Keys and passwords of this cluster; 'cluster up --fresh' makes others.\n";
 
@@ -41,7 +41,7 @@ final class ClusterSecurity {
     void create(boolean isExpired) throws Exception {
         if (kind == ClusterShape.Security.NONE) return;
         OwnFiles.requireOurs(file, isOurs());
-        for (String name : names())
+        for (String name : USERS)
             secrets.put(name + ".password", Uuid.randomUuid().toString());
         if (kind.hasTls()) createCertificates(isExpired);
         OwnFiles.replaceSecret(file, BEGINNING + OwnFiles.text(secrets));
@@ -57,19 +57,13 @@ final class ClusterSecurity {
 
     private void createCertificates(boolean isExpired) throws Exception {
         try (Certificates certificates = new Certificates(file.getParent())) {
-            for (String name : kind.hasSasl() ? List.of(NODES) : names()) {
+            for (String name : kind.hasSasl() ? List.of(NODES) : USERS) {
                 certificates.issue(name, isExpired && name.equals(NODES));
                 secrets.put(name + ".key", certificates.key(name));
                 secrets.put(name + ".certificate", certificates.certificate(name));
             }
             secrets.put("authority", certificates.authority());
         }
-    }
-
-    private static List<String> names() {
-        List<String> names = new ArrayList<>(USERS);
-        names.add(NODES);
-        return names;
     }
 
     private String secret(String name) throws IOException {
@@ -85,7 +79,7 @@ final class ClusterSecurity {
     /** Returns the users as kafka-storage's --add-scram takes them. */
     List<String> scramUsers() throws IOException {
         List<String> users = new ArrayList<>();
-        for (String name : kind.hasSasl() ? names() : List.<String>of()) {
+        for (String name : kind.hasSasl() ? USERS : List.<String>of()) {
             users.add(SCRAM + "=[name=" + name + ",password=" + secret(name + ".password") + "]");
         }
         return users;

@@ -130,12 +130,10 @@ public final class LocalCluster {
     }
 
     void makeFolder() {
-        if (dataDir.toString().contains(",")) {
-            throw new Cli.Exit(
-                    2,
-                    "The path " + dataDir + " contains a comma, which Kafka treats as a separator in log.dirs. Choose"
-                            + " another directory with --data-dir.");
-        }
+        Cli.require(
+                !dataDir.toString().contains(","),
+                "The path " + dataDir + " contains a comma, which Kafka treats as a separator in log.dirs. Choose"
+                        + " another directory with --data-dir.");
         try {
             OwnFiles.makeFolders(dataDir);
         } catch (IOException e) {

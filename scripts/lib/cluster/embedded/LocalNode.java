@@ -294,10 +294,8 @@ public final class LocalNode {
     }
 
     void forgetFault() throws IOException {
-        Map<String, Object> json = read();
-        if (json.get("fault") != null) {
-            json.put("fault", null);
-            write(json);
+        if (read().get("fault") != null) {
+            write("fault", null);
         }
     }
 

@@ -21,12 +21,8 @@ public final class NodesFolder {
     public Path dataDir;
 
     public static Path defaultDataDir() {
-        return Path.of(
-                        System.getenv()
-                                .getOrDefault("KRAFT_LAB_HOME", usualHome().toString()),
-                        "cluster")
-                .toAbsolutePath()
-                .normalize();
+        String home = System.getenv().getOrDefault("KRAFT_LAB_HOME", usualHome().toString());
+        return Path.of(home, "cluster").toAbsolutePath().normalize();
     }
 
     private static Path usualHome() {

@@ -3,10 +3,8 @@ package scripts.lib.cluster.health;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Endpoint;
 
@@ -33,13 +31,16 @@ final class ConfiguredControllers {
             return Optional.empty();
         }
 
-        List<Node> unresponsive =
-                controllers.stream().filter(node -> !responds(node)).toList();
+        List<String> unresponsive = controllers.stream()
+                .filter(node -> !responds(node))
+                .map(Endpoint::address)
+                .toList();
         int responsiveCount = controllers.size() - unresponsive.size();
 
         String status = responsiveCount + " of " + controllers.size() + " controllers responded";
         String target = unresponsive.size() == 1 ? "the controller at " : "the controllers at ";
-        String advice = unresponsive.isEmpty() ? "Check their logs" : "Start " + target + joinAddresses(unresponsive);
+        String advice =
+                unresponsive.isEmpty() ? "Check their logs" : "Start " + target + String.join(", ", unresponsive);
         return Optional.of("No active controller was found. " + status + ". " + advice);
     }
 
@@ -64,11 +65,5 @@ final class ConfiguredControllers {
     private boolean responds(Node node) {
         String protocol = connection.common().protocol();
         return Endpoint.answers(node.host(), node.port(), connection.requestTimeoutMs(), protocol);
-    }
-
-    private static String joinAddresses(List<Node> nodes) {
-        return nodes.stream()
-                .map(node -> Utils.formatAddress(node.host(), node.port()))
-                .collect(Collectors.joining(", "));
     }
 }

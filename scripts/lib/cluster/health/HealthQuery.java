@@ -13,11 +13,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.utils.Utils;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.MinIsrCap;
 
 /**
@@ -115,11 +114,9 @@ public final class HealthQuery {
     private Map<Integer, ControllerPort> checkControllerPorts(QuorumHealth quorum, QuorumQuery quorumQuery) {
         Map<Integer, ControllerPort> ports = new TreeMap<>();
         for (int id : quorum.absentVoters()) {
-            Optional<Node> endpoint = quorumQuery.endpointOf(id);
-            endpoint.ifPresent(node -> {
-                String address = Utils.formatAddress(node.host(), node.port());
+            quorumQuery.endpointOf(id).ifPresent(node -> {
                 boolean isOpen = connection.probe().connect(node) == BrokerProbe.Response.SILENT;
-                ports.put(id, new ControllerPort(address, isOpen));
+                ports.put(id, new ControllerPort(Endpoint.address(node), isOpen));
             });
         }
         return ports;

@@ -26,7 +26,7 @@ public final class HealthScreen {
 
         if (health.hasProblems()) {
             addSection(lines, nodeTable(width));
-            addSection(lines, new PartitionTable(partitionProblems).lines(width));
+            addSection(lines, PartitionTable.lines(partitionProblems, width));
             addSection(lines, footer());
         }
         return lines;

@@ -68,11 +68,7 @@ final class HealthSummary {
     }
 
     private Optional<String> nodeClause(NodeProblem.Kind kind) {
-        List<Integer> nodes = health.nodeProblems().stream()
-                .filter(problem -> problem.kind() == kind)
-                .map(NodeProblem::node)
-                .distinct()
-                .toList();
+        Set<Integer> nodes = health.nodesWithProblem(kind::equals);
         boolean isCoveredByLossMessage =
                 kind.isVoterProblem() && health.quorum().isLost();
         if (nodes.isEmpty() || isCoveredByLossMessage) {

@@ -85,7 +85,7 @@ public record NodeProblem(Kind kind, int node, String location) {
         }
 
         /** Returns a clause about the given nodes, such as "brokers 2, 3 are dead". */
-        String describe(List<Integer> nodes) {
+        String describe(Set<Integer> nodes) {
             return HealthText.nodes(role, nodes) + " " + (nodes.size() == 1 ? singular : plural);
         }
 

@@ -191,7 +191,8 @@ final class PartitionQuery {
                 isr,
                 partition.replicas().stream().map(Node::id).toList(),
                 eligibleLeaders,
-                PartitionReplicas.UNKNOWN_MIN_ISR);
+                PartitionReplicas.UNKNOWN_MIN_ISR,
+                List.of());
     }
 
     private static List<Integer> sortedIds(List<Node> nodes) {

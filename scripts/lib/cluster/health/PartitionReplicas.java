@@ -31,17 +31,6 @@ public record PartitionReplicas(
     /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
     static final int UNKNOWN_MIN_ISR = 0;
 
-    /** Creates a partition that isn't being reassigned. */
-    public PartitionReplicas(
-            TopicPartition partition,
-            int leader,
-            List<Integer> isr,
-            List<Integer> replicas,
-            List<Integer> eligibleLeaders,
-            int minIsr) {
-        this(partition, leader, isr, replicas, eligibleLeaders, minIsr, List.of());
-    }
-
     String topic() {
         return partition.topic();
     }

@@ -21,9 +21,7 @@ public enum PartitionState {
 
     /** Returns a clause about the given number of partitions, such as "1 partition has no leader". */
     String describe(int partitionCount) {
-        return partitionCount == 1
-                ? "1 partition " + singular
-                : String.format(Locale.ROOT, "%,d partitions %s", partitionCount, plural);
+        return HealthText.count(partitionCount, "partition") + " " + (partitionCount == 1 ? singular : plural);
     }
 
     /** Returns the name used in the table, such as "no leader". */

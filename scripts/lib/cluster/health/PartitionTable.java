@@ -19,20 +19,16 @@ final class PartitionTable {
     private static final List<String> HEADER =
             List.of("TOPIC", "PARTITIONS", "STATE", "LEADER", "ISR", "MISSING", "WHAT HELPS");
 
-    private final List<PartitionProblem> problems;
+    private PartitionTable() {}
 
-    PartitionTable(List<PartitionProblem> problems) {
-        this.problems = problems;
-    }
-
-    List<String> lines(int width) {
+    static List<String> lines(List<PartitionProblem> problems, int width) {
         if (problems.isEmpty()) {
             return List.of();
         }
 
-        List<List<PartitionProblem>> groups = groupBy(PartitionTable::sharedColumns);
+        List<List<PartitionProblem>> groups = groupBy(problems, PartitionTable::sharedColumns);
         if (groups.size() > MAX_ROWS) {
-            groups = groupBy(problem -> List.of(problem.topic(), problem.state()));
+            groups = groupBy(problems, problem -> List.of(problem.topic(), problem.state()));
         }
         int shownCount = Math.min(groups.size(), MAX_ROWS);
 
@@ -55,7 +51,8 @@ final class PartitionTable {
     }
 
     /** Groups the problems by a key. The most severe state comes first and, within a state, the largest group. */
-    private List<List<PartitionProblem>> groupBy(Function<PartitionProblem, List<Object>> key) {
+    private static List<List<PartitionProblem>> groupBy(
+            List<PartitionProblem> problems, Function<PartitionProblem, List<Object>> key) {
         Map<List<Object>, List<PartitionProblem>> groups =
                 problems.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
 

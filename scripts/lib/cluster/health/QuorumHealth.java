@@ -18,17 +18,7 @@ public record QuorumHealth(
     static final int NO_CONTROLLER_ID = -1;
 
     /** The cluster uses ZooKeeper, or the quorum couldn't be checked. */
-    static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), "");
-
-    /** Describes a quorum in which every voter that isn't live is down. */
-    public QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
-        this(
-                controller,
-                voters,
-                liveVoters,
-                voters.stream().filter(id -> !liveVoters.contains(id)).toList(),
-                lossMessage);
-    }
+    static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), List.of(), "");
 
     /**
      * Describes a quorum in which no active controller was found. Silence doesn't prove that a voter is down, because a

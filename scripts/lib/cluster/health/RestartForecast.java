@@ -44,14 +44,13 @@ public record RestartForecast(
             return new RestartForecast(node, false, health, List.of(), List.of(state));
         }
 
-        Set<Integer> down = new TreeSet<>(health.downBrokers());
-        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.model(down));
+        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.model(health.downBrokers()));
 
         // The replicas on a failed disk stay in the ISR until the controller reacts.
         Set<Integer> doubtful = health.nodesWithProblem(Kind.OFFLINE_DIRECTORY::equals);
         doubtful.addAll(health.uncertainBrokers());
-        down.addAll(doubtful);
-        Set<Integer> possiblyDown = new TreeSet<>(down);
+        Set<Integer> possiblyDown = new TreeSet<>(health.downBrokers());
+        possiblyDown.addAll(doubtful);
         if (!isBrokerDown) {
             possiblyDown.remove(node);
         }

@@ -133,8 +133,8 @@ public final class LinkForwarder {
                 linkStates.computeIfAbsent(link, key -> new LinkState());
 
                 boolean needsListener = caller == Link.CLIENTS || rules.routing() == LinkRouting.BY_ADDRESS;
-                if (needsListener && !nodePort.hasListener(link)) {
-                    nodePort.addListener(link, createListener(rules, link, port));
+                if (needsListener) {
+                    nodePort.addListenerIfMissing(link, () -> createListener(rules, link, port));
                 }
             }
         }

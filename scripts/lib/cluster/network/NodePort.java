@@ -8,6 +8,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Tracks whether a node is listening on one of its ports, and updates the {@link LinkListener}s for that port. It keeps
@@ -28,12 +29,8 @@ final class NodePort implements Runnable {
         this.address = address;
     }
 
-    boolean hasListener(Link link) {
-        return listeners.containsKey(link);
-    }
-
-    void addListener(Link link, LinkListener listener) {
-        listeners.put(link, listener);
+    void addListenerIfMissing(Link link, Supplier<LinkListener> newListener) {
+        listeners.computeIfAbsent(link, key -> newListener.get());
     }
 
     /** Opens or closes each listener to match the current state of the node and of its link. */

@@ -36,7 +36,6 @@ public final class PrivateCluster extends ProcessCluster {
      */
     public static PrivateCluster in(Path parent, Timeouts timeouts, Path run, Cli.Common common, Messages words)
             throws IOException, InterruptedException {
-        Cli.Exit refusal = new Cli.Exit(Cli.REFUSED, "Too many clusters are kept in " + parent + ". Delete some.");
         for (int number = 1; number <= MAX_DIRECTORIES; number++) {
             Path dataDir = parent.resolve("cluster-" + number);
             Optional<RunLock> lock = tryReserve(dataDir, "a " + common.spec.name() + " run that writes to " + run);
@@ -46,7 +45,7 @@ public final class PrivateCluster extends ProcessCluster {
                 return new PrivateCluster(settings, lock.get(), common, words);
             }
         }
-        throw refusal;
+        throw new Cli.Exit(Cli.REFUSED, "Too many clusters are kept in " + parent + ". Delete some.");
     }
 
     private static Optional<RunLock> tryReserve(Path dataDir, String user) throws IOException, InterruptedException {

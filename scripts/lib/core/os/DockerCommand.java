@@ -4,7 +4,6 @@ import java.io.*;
 import java.nio.file.Files;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 
@@ -65,9 +64,8 @@ public final class DockerCommand {
         if (!process.isAlive()) return;
         boolean interrupted = Thread.interrupted();
         // Compose is a child of docker, which does not always pass a signal on.
-        List<ProcessHandle> all = Stream.concat(
-                        OperatingSystem.descendants(process.toHandle()).stream(), Stream.of(process.toHandle()))
-                .toList();
+        List<ProcessHandle> all = new ArrayList<>(OperatingSystem.descendants(process.toHandle()));
+        all.add(process.toHandle());
         all.forEach(ProcessHandle::destroy);
         interrupted |= LocalProcess.awaitEnd(all);
         if (interrupted) Thread.currentThread().interrupt();

@@ -56,13 +56,9 @@ public final class DumpSignals {
             if (Files.exists(filter)) {
                 Files.writeString(filter, "0");
             }
-            return WITHOUT_CORE_FILE
-                            .matcher(Files.readString(Path.of("/proc", pid, "limits")))
-                            .find()
-                    || new ProcessBuilder("prlimit", "--pid", pid, "--core=0")
-                                    .start()
-                                    .waitFor()
-                            == 0;
+            String limits = Files.readString(Path.of("/proc", pid, "limits"));
+            ProcessBuilder setLimit = new ProcessBuilder("prlimit", "--pid", pid, "--core=0");
+            return WITHOUT_CORE_FILE.matcher(limits).find() || setLimit.start().waitFor() == 0;
         } catch (IOException unavailable) {
             return false;
         }

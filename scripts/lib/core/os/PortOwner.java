@@ -16,14 +16,6 @@ public final class PortOwner {
             "a Docker container. If it belongs to the lab's Docker cluster, stop it with 'docker compose -f"
                     + " compose/compose.yaml down' (add -v to delete its data too)";
 
-    /** The first group of the pattern matches the PID in the command's output. */
-    private record Lookup(String pidPattern, List<String> command) {
-        Optional<Long> run() {
-            Matcher pid = Pattern.compile(pidPattern, Pattern.MULTILINE).matcher(LocalProcess.output(command));
-            return pid.find() ? Optional.of(Long.valueOf(pid.group(1))) : Optional.empty();
-        }
-    }
-
     private PortOwner() {}
 
     /** Names the listener and says what to do about it. The text ends a sentence, but it has no final period. */
@@ -84,12 +76,17 @@ public final class PortOwner {
     private static Optional<Long> findPid(int port) {
         if (OperatingSystem.IS_WINDOWS) {
             // The name of the state is translated, so a listener is recognized by its remote port 0.
-            return new Lookup(":" + port + " +\\S+:0 .* (\\d+)$", List.of("netstat", "-ano")).run();
+            return lookUp(":" + port + " +\\S+:0 .* (\\d+)$", List.of("netstat", "-ano"));
         }
 
         // Linux has ss, and macOS has lsof.
-        return new Lookup("pid=(\\d+)", List.of("ss", "-ltnpH", "sport = :" + port))
-                .run()
-                .or(new Lookup("^p(\\d+)", List.of("lsof", "-nP", "-iTCP:" + port, "-sTCP:LISTEN", "-Fp"))::run);
+        return lookUp("pid=(\\d+)", List.of("ss", "-ltnpH", "sport = :" + port))
+                .or(() -> lookUp("^p(\\d+)", List.of("lsof", "-nP", "-iTCP:" + port, "-sTCP:LISTEN", "-Fp")));
+    }
+
+    /** The first group of the pattern matches the PID in the command's output. */
+    private static Optional<Long> lookUp(String pidPattern, List<String> command) {
+        Matcher pid = Pattern.compile(pidPattern, Pattern.MULTILINE).matcher(LocalProcess.output(command));
+        return pid.find() ? Optional.of(Long.valueOf(pid.group(1))) : Optional.empty();
     }
 }

@@ -129,7 +129,7 @@ class ProcessingTest {
                 maxPollIntervalMs);
         Map<String, Object> producer = Map.of("bootstrap.servers", Cli.Common.LAB_NODES, "acks", "all");
         var clients = new GroupMember.Clients(consumer, producer);
-        return new GroupMember.Settings(TOPIC, name, mode, output, java.time.Duration.ZERO, clients);
+        return new GroupMember.Settings(TOPIC, name, output, java.time.Duration.ZERO, clients);
     }
 
     private static void crash(GroupMember member) {

@@ -18,7 +18,8 @@ import scripts.lib.core.cli.TerminalWidth;
 
 /** Tests the output and exit codes of health for synthetic clusters, including large ones. */
 class HealthScreenTest {
-    private static final QuorumHealth QUORUM = new QuorumHealth(11, List.of(11, 12, 13), List.of(11, 12, 13), "");
+    private static final QuorumHealth QUORUM =
+            new QuorumHealth(11, List.of(11, 12, 13), List.of(11, 12, 13), List.of(), "");
     private static final List<Integer> BROKERS = List.of(1, 2, 3, 4, 5, 6);
     private static final int SCREEN_LINES = 24;
     private static final int MAX_TABLE_COLUMNS = 100;
@@ -32,7 +33,7 @@ class HealthScreenTest {
 
     private static PartitionReplicas partition(String topic, int number, List<Integer> replicas, List<Integer> isr) {
         int leader = isr.isEmpty() ? PartitionReplicas.NO_LEADER_ID : isr.get(0);
-        return new PartitionReplicas(new TopicPartition(topic, number), leader, isr, replicas, isr, 2);
+        return new PartitionReplicas(new TopicPartition(topic, number), leader, isr, replicas, isr, 2, List.of());
     }
 
     private static ClusterHealth cluster(List<NodeProblem> problems, PartitionReplicas... partitions) {

@@ -198,7 +198,7 @@ final class SimulatedCluster {
                 .toList();
         int leader = isr.isEmpty() ? PartitionReplicas.NO_LEADER_ID : isr.get(0);
         int minIsr = Math.min(replicas.size(), 1 + random.nextInt(2));
-        return new PartitionReplicas(new TopicPartition("t", number), leader, isr, replicas, isr, minIsr);
+        return new PartitionReplicas(new TopicPartition("t", number), leader, isr, replicas, isr, minIsr, List.of());
     }
 
     private QuorumSample sampleAt(long nowMs) {

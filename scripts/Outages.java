@@ -121,12 +121,8 @@ public class Outages implements Callable<Integer> {
             }
             File events = new File(file, "events.jsonl");
             List<File> found = events.isFile() ? List.of(events) : List.of(inside);
-            if (found.isEmpty()) {
-                throw new Cli.Exit(
-                        2,
-                        "The directory " + Cli.printable(file)
-                                + " contains no .jsonl files. Specify a run directory or an event file.");
-            }
+            String problem = "The directory " + Cli.printable(file) + " contains no .jsonl files.";
+            Cli.require(!found.isEmpty(), problem + " Specify a run directory or an event file.");
             found.stream().sorted().map(File::toString).forEach(all::add);
         }
         return all;

@@ -69,11 +69,13 @@ final class GroupAnalysis {
         /** All faults of the same step, including this one. */
         private final List<InjectedFault> step;
 
+        private final long beforeOthersElection;
         private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
 
         Case(InjectedFault fault, List<InjectedFault> step) {
             this.fault = fault;
             this.step = step;
+            beforeOthersElection = moments.beforeOthersElection(fault);
             stalls.byPartition.forEach((name, all) ->
                     causes.waitOf(fault, Gap.ALL, all::stream).ifPresent(wait -> caused.put(name, wait)));
         }
@@ -166,7 +168,7 @@ final class GroupAnalysis {
                     .filter(owner -> owner.member() != null && owner.fromMicros() <= wait.to())
                     .toList();
             Map<Gap.Phase, Long> found = new EnumMap<>(Gap.Phase.class);
-            found.put(Gap.Phase.LEAD, led(partition, wait));
+            found.put(Gap.Phase.LEAD, moments.ledDuring(fault, partition, wait, beforeOthersElection));
             found.put(Gap.Phase.OWNER, last(given.stream().map(GroupHistory.Owner::fromMicros)));
             found.put(Gap.Phase.COMMIT, committed(given, wait));
             found.values().removeIf(Objects::isNull);
@@ -190,13 +192,6 @@ final class GroupAnalysis {
                         .forEach(commit -> answered.add(commit.to()));
             }
             return last(answered.stream());
-        }
-
-        private Long led(TopicPartition partition, SendTimes.Wait wait) {
-            long seen = causes.seenUntil(wait);
-            return wait.ended()
-                    ? moments.ledBeforeAnswer(fault, partition, seen)
-                    : moments.led(fault, partition, Math.min(seen, moments.beforeOthersElection(fault)));
         }
     }
 }

@@ -26,11 +26,18 @@ import scripts.lib.faults.timeline.LinkFault;
  * A fault and what followed. What did not happen, or was not seen, is null; the remarks say which.
  *
  * @param number the fault's number in the stream, from 1
- * @param gaps what it cost the producer
+ * @param all the longest time in which no partition acknowledged anything
+ * @param partitions the longest gap of each partition
  * @param consumers what it cost each consumer group
  */
 public record Outage(
-        int number, Fault fault, Moments moments, Gaps gaps, List<GroupOutage> consumers, List<Note> remarks) {
+        int number,
+        Fault fault,
+        Moments moments,
+        Gap all,
+        List<Gap> partitions,
+        List<GroupOutage> consumers,
+        List<Note> remarks) {
     /** The bundle of texts on outages, for {@link Messages}. */
     public static final String MESSAGES = "outage-messages";
 
@@ -58,8 +65,8 @@ public record Outage(
         each.stream()
                 .flatMap(outage -> outage.consumers.stream())
                 .forEach(group -> consumers.merge(group.group(), group, GroupOutage::worse));
-        return new Outage(
-                worst.number, Fault.of(each), moments, worst.gaps, List.copyOf(consumers.values()), worst.remarks);
+        List<GroupOutage> groups = List.copyOf(consumers.values());
+        return new Outage(worst.number, Fault.of(each), moments, worst.all, worst.partitions, groups, worst.remarks);
     }
 
     /**
@@ -83,13 +90,8 @@ public record Outage(
         Fault fault = new Fault(List.of(cause), null, null, true);
         List<Note> remarks =
                 event.list("noteKeys").stream().map(key -> new Note("" + key)).toList();
-        return new Outage(
-                (int) event.whole("number", 0),
-                fault,
-                moments,
-                new Gaps(null, worst),
-                List.of(),
-                event.has("noteKeys") ? remarks : null); // earlier releases have only sentences
+        List<Note> known = event.has("noteKeys") ? remarks : null; // Earlier releases have only sentences.
+        return new Outage((int) event.whole("number", 0), fault, moments, null, worst, List.of(), known);
     }
 
     static Instant after(Event event, String field) {
@@ -102,9 +104,9 @@ public record Outage(
      */
     public Outage with(Outage measured) {
         Moments seen = measured.moments;
-        Moments all = new Moments(moments.restored, seen.elected, seen.led, seen.firstAck, seen.lastAck, seen.inSync);
+        Moments both = new Moments(moments.restored, seen.elected, seen.led, seen.firstAck, seen.lastAck, seen.inSync);
         List<Note> known = Objects.requireNonNullElse(measured.remarks, remarks);
-        return new Outage(number, fault, all, measured.gaps, consumers, known);
+        return new Outage(number, fault, both, measured.all, measured.partitions, consumers, known);
     }
 
     /** Returns it with the time at which its nodes came back, where only later events have that. */
@@ -117,12 +119,12 @@ public record Outage(
         }
 
         Instant restored = Event.instant(Collections.max(times));
-        Moments all =
+        Moments both =
                 new Moments(restored, moments.elected, moments.led, moments.firstAck, moments.lastAck, moments.inSync);
         List<Note> others = remarks.stream()
                 .filter(remark -> !remark.key.equals("note.not-restored"))
                 .toList();
-        return new Outage(number, fault, all, gaps, consumers, others);
+        return new Outage(number, fault, both, all, partitions, consumers, others);
     }
 
     /** Returns the last of some moments; null if one of them was not seen. */
@@ -141,19 +143,9 @@ public record Outage(
         return remarks.stream().anyMatch(remark -> remark.key.equals(key));
     }
 
-    /** Returns the longest time in which no partition acknowledged anything, or null. */
-    Gap all() {
-        return gaps.all;
-    }
-
-    /** Returns the longest gap of each partition. */
-    public List<Gap> partitions() {
-        return gaps.partitions;
-    }
-
     /** Returns the longest gap of a partition, or null. */
     public Gap worst() {
-        return gaps.partitions.stream().max(Comparator.comparing(Gap::ms)).orElse(null);
+        return partitions.stream().max(Comparator.comparing(Gap::ms)).orElse(null);
     }
 
     /** Returns whether the longest gap began when writes had gone on again: nothing that was seen says why. */
@@ -286,9 +278,6 @@ public record Outage(
      */
     public record Moments(
             Instant restored, Elected elected, Instant led, Instant firstAck, Instant lastAck, Instant inSync) {}
-
-    /** The longest gap of each partition, and the longest time in which none acknowledged anything. */
-    record Gaps(Gap all, List<Gap> partitions) {}
 
     public record Elected(int node, Long epoch, Instant at) {}
 

@@ -84,8 +84,6 @@ public final class OutageAnalysis {
         private final InjectedFault fault;
         /** All faults of the same step, including this one. */
         private final List<InjectedFault> step;
-        /** When the first of the faults was applied that this one belongs to. */
-        private final long began;
 
         private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
         private final Optional<SendTimes.Wait> causedForAll;
@@ -97,7 +95,6 @@ public final class OutageAnalysis {
         Case(InjectedFault fault, List<InjectedFault> step) {
             this.fault = fault;
             this.step = step;
-            began = step.get(0).at();
             waits.byPartition.forEach((partition, all) ->
                     causes.waitOf(fault, partition, all).ifPresent(wait -> caused.put(partition, wait)));
             causedForAll = causes.waitOf(fault, Gap.ALL, possibleForAll());
@@ -129,7 +126,8 @@ public final class OutageAnalysis {
 
         Outage outage(List<Outage> before, Recovery writes) {
             List<Gap> gaps = new ArrayList<>();
-            caused.forEach((partition, wait) -> gaps.add(divided(partition, wait, ledDuring(partition, wait))));
+            caused.forEach((partition, wait) ->
+                    gaps.add(divided(partition, wait, moments.ledDuring(fault, partition, wait, until))));
             List<Gap> felt = gaps.stream().filter(OutageAnalysis::isNoticeable).toList();
             Integer during = stillLasting(before);
             Integer moved = moments.countLed(fault);
@@ -140,7 +138,8 @@ public final class OutageAnalysis {
                     before.size() + 1,
                     new Outage.Fault(List.of(fault), during, moved, hasReplicas),
                     recovery(writes, inSync),
-                    new Outage.Gaps(gapOfAll(), gaps),
+                    gapOfAll(),
+                    gaps,
                     groups.stream()
                             .flatMap(group -> group.of(fault, step).stream())
                             .toList(),
@@ -177,29 +176,22 @@ public final class OutageAnalysis {
 
         // ---- Its phases ----
 
-        private Long ledDuring(TopicPartition partition, SendTimes.Wait wait) {
-            long seen = causes.seenUntil(wait);
-            return wait.ended()
-                    ? moments.ledBeforeAnswer(fault, partition, seen)
-                    : moments.led(fault, partition, Math.min(seen, until));
-        }
-
         /** Returns the time in which nothing was acknowledged; it ended where the first partition was back. */
         private Gap gapOfAll() {
             if (causedForAll.isEmpty()) return null;
             SendTimes.Wait wait = causedForAll.get();
-            Optional<TopicPartition> firstBack = caused.entrySet().stream()
+            Long led = caused.entrySet().stream()
                     .filter(partition -> partition.getValue().to() == wait.to())
-                    .map(Map.Entry::getKey)
-                    .findFirst();
-            Long led = firstBack.map(partition -> ledDuring(partition, wait)).orElse(null);
+                    .findFirst()
+                    .map(firstBack -> moments.ledDuring(fault, firstBack.getKey(), wait, until))
+                    .orElse(null);
             SendTimes.Wait silence = new SendTimes.Wait(wait.previous(), wait.to(), wait.ended(), wait.previous());
             return divided(Gap.ALL, silence, led);
         }
 
         private Gap divided(TopicPartition partition, SendTimes.Wait wait, Long led) {
             Division division = new Division(wait);
-            division.until(Gap.Phase.BEFORE, began);
+            division.until(Gap.Phase.BEFORE, step.get(0).at());
             for (OutageMoments.NoQuorum time : noQuorum) {
                 division.until(Gap.Phase.ELECT, time.from()); // the loss of the majority broke the election off
                 division.until(Gap.Phase.QUORUM, time.to());

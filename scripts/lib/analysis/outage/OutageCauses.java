@@ -35,11 +35,6 @@ final class OutageCauses {
         this.moments = moments;
     }
 
-    /** Returns until when the moments of a wait are seen: what follows a next fault does not belong to this one. */
-    long seenUntil(SendTimes.Wait wait) {
-        return Math.min(wait.to() + LATE, moments.beforeNext(wait.to()));
-    }
-
     /** Returns the waits that lasted at a fault, and the first short one after it: it shows that the client went on. */
     static SendTimes.Waits notBegunBy(InjectedFault fault, SendTimes.Waits all) {
         Optional<SendTimes.Wait> next = all.after(fault.at())

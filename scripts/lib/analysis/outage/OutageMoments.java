@@ -68,9 +68,8 @@ final class OutageMoments {
     }
 
     private boolean isWithoutReplicas(int node) {
-        boolean hasNoneOfThese = leaders.values().stream()
-                .flatMap(List::stream)
-                .noneMatch(seen -> seen.replicas().contains(node));
+        boolean hasNoneOfThese =
+                leaderChanges.stream().noneMatch(seen -> seen.replicas().contains(node));
         return isDedicatedController(node) || leadersWereWatched() && hasNoneOfThese;
     }
 
@@ -318,11 +317,9 @@ final class OutageMoments {
     /** Returns since when all partitions are led; null if none was concerned, or not all were seen to be led again. */
     Long ledEverywhere(InjectedFault fault, long until) {
         if (leaders.isEmpty()) return ledByIsrs(fault, until);
-        List<Long> led = leaders.keySet().stream()
+        return leaders.keySet().stream()
                 .map(partition -> led(fault, partition, until))
                 .filter(Objects::nonNull)
-                .toList();
-        return led.stream()
                 .max(Comparator.naturalOrder())
                 .filter(last -> last != NEVER)
                 .orElse(null);
@@ -343,9 +340,18 @@ final class OutageMoments {
         return mustWait ? (Long) NEVER : replay.ledAfter(fault);
     }
 
-    /** Returns the same for a wait that ended with an answer, which proves that the partition could give one. */
-    Long ledBeforeAnswer(InjectedFault fault, TopicPartition partition, long until) {
-        return leaders.isEmpty() ? ledByIsrs(fault, until) : new Replay(partition, until).ledAfter(fault);
+    /**
+     * Returns the same for a wait. A response at its end proves that the partition could accept writes.
+     *
+     * @param until limits the search if the wait hasn't ended
+     */
+    Long ledDuring(InjectedFault fault, TopicPartition partition, SendTimes.Wait wait, long until) {
+        // A change after the next fault doesn't belong to this one.
+        long seen = Math.min(wait.to() + OutageWaits.LATE, beforeNext(wait.to()));
+        if (!wait.ended()) {
+            return led(fault, partition, Math.min(seen, until));
+        }
+        return leaders.isEmpty() ? ledByIsrs(fault, seen) : new Replay(partition, seen).ledAfter(fault);
     }
 
     /** A fault or a restoration, of which every partition's replay takes notice. */

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.core.cli.Cli;
@@ -261,13 +262,8 @@ public final class OutageStream {
     }
 
     Map<TopicPartition, List<Leader>> leaders() {
-        Map<TopicPartition, List<Leader>> byPartition = new TreeMap<>(BY_NAME);
-        for (Leader leader : sorted(leaders, Leader::at)) {
-            byPartition
-                    .computeIfAbsent(leader.partition, p -> new ArrayList<>())
-                    .add(leader);
-        }
-        return byPartition;
+        return sorted(leaders, Leader::at).stream()
+                .collect(Collectors.groupingBy(Leader::partition, () -> new TreeMap<>(BY_NAME), Collectors.toList()));
     }
 
     /** Returns from when on waits count: the first acknowledgement; where there was none, the first message. */

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,7 @@ final class Comparison {
             return translator.translate("compare.settings-unknown");
         }
 
-        List<String> differences = new ArrayList<>(names.stream()
-                .filter(name -> differ(settingValues(name)))
-                .map(name -> name + " (" + String.join("; ", settingValues(name)) + ")")
-                .toList());
+        List<String> differences = describeDifferences(names, this::settingValues);
         differences.addAll(differingKafkaSettings(RunSummary::topicSettings));
         int brokerDifferences =
                 differingKafkaSettings(Comparison::brokerSettings).size();
@@ -66,32 +64,31 @@ final class Comparison {
 
     /** Returns entries such as "flush.messages (1; default)". A run records only the settings that it changes. */
     private List<String> differingKafkaSettings(Function<RunSummary, Optional<Map<String, String>>> recorded) {
-        List<Optional<Map<String, String>>> settingsByRun =
-                runs.stream().map(recorded).toList();
-        Set<String> names = settingsByRun.stream()
-                .flatMap(settings -> settings.orElse(Map.of()).keySet().stream())
+        Set<String> names = runs.stream()
+                .flatMap(run -> recorded.apply(run).orElse(Map.of()).keySet().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
 
         String defaultValue = translator.translate("compare.default");
+        Function<String, List<String>> values = name -> runs.stream()
+                .map(recorded)
+                .map(settings ->
+                        settings.isEmpty() ? unknownValue : settings.get().getOrDefault(name, defaultValue))
+                .toList();
+        return describeDifferences(names, values);
+    }
+
+    /** Returns an entry for each setting that has more than one known value. */
+    private List<String> describeDifferences(Set<String> names, Function<String, List<String>> valuesByName) {
         List<String> differences = new ArrayList<>();
         for (String name : names) {
-            List<String> values = settingsByRun.stream()
-                    .map(settings -> settings.map(known -> known.getOrDefault(name, defaultValue))
-                            .orElse(unknownValue))
-                    .toList();
-            if (differ(values)) {
+            List<String> values = valuesByName.apply(name);
+            Set<String> knownValues = new TreeSet<>(values);
+            knownValues.remove(unknownValue);
+            if (knownValues.size() > 1) {
                 differences.add(name + " (" + String.join("; ", values) + ")");
             }
         }
         return differences;
-    }
-
-    private boolean differ(List<String> values) {
-        long knownValues = values.stream()
-                .filter(value -> !value.equals(unknownValue))
-                .distinct()
-                .count();
-        return knownValues > 1;
     }
 
     private Set<String> settingNames() {
@@ -119,13 +116,7 @@ final class Comparison {
                 runs.stream().filter(run -> !run.aborted() && !run.isRunning()).toList();
         List<String> sentences = new ArrayList<>();
         if (completed.size() > 1) {
-            Set<String> labels = completed.stream()
-                    .flatMap(run -> run.figures().stream())
-                    .map(KeyFigure::heading)
-                    .collect(Collectors.toCollection(LinkedHashSet::new));
-            for (String label : labels) {
-                sentences.add(ReportTranslator.capitalize(label) + ": " + listFigures(completed, label) + ".");
-            }
+            valuesByHeading(completed).forEach((heading, values) -> sentences.add(heading + ": " + values + "."));
         }
 
         sentences.addAll(describeAbortedRuns());
@@ -145,11 +136,14 @@ final class Comparison {
                 .toList();
     }
 
-    private String listFigures(List<RunSummary> completed, String label) {
-        return completed.stream()
-                .flatMap(run -> run.figures().stream()
-                        .filter(figure -> figure.heading().equals(label))
-                        .map(figure -> translator.translate("compare.value-in", figure.value(), run.name())))
-                .collect(Collectors.joining(", "));
+    private Map<String, String> valuesByHeading(List<RunSummary> completed) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (RunSummary run : completed) {
+            for (KeyFigure figure : run.figures()) {
+                String value = translator.translate("compare.value-in", figure.value(), run.name());
+                values.merge(ReportTranslator.capitalize(figure.heading()), value, (all, next) -> all + ", " + next);
+            }
+        }
+        return values;
     }
 }

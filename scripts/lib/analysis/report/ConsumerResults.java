@@ -42,17 +42,14 @@ final class ConsumerResults {
      * @param hasDataLoss true if the report already states that records were lost, so that side effects are omitted
      */
     List<String> failures(boolean hasDataLoss) {
-        if (verdicts.with("fail", PROCESSING, CONSUMERS).isEmpty()) {
-            return List.of();
-        }
-
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
                 .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
                 .filter(anomalies -> !anomalies.isEmpty())
                 .map(anomalies -> translator.translate("consumers.anomalies", translator.list(anomalies)))
                 .distinct()
                 .toList();
-        if (failures.isEmpty() && !hasDataLoss) {
+        boolean hasFailed = !verdicts.with("fail", PROCESSING, CONSUMERS).isEmpty();
+        if (hasFailed && failures.isEmpty() && !hasDataLoss) {
             return List.of(translator.translate("consumers.failed"));
         }
         return failures;
@@ -91,12 +88,9 @@ final class ConsumerResults {
 
     /** Converts an anomaly into a phrase that can follow "The consumers". */
     private String describeAnomaly(Findings.Kind kind, long count) {
-        return kind instanceof ConsumerAnomaly anomaly
-                ? describeDeliveryAnomaly(anomaly, count)
-                : describeProcessingAnomaly((ProcessingAnomaly) kind, count);
-    }
-
-    private String describeDeliveryAnomaly(ConsumerAnomaly anomaly, long count) {
+        if (!(kind instanceof ConsumerAnomaly anomaly)) {
+            return describeProcessingAnomaly((ProcessingAnomaly) kind, count);
+        }
         return switch (anomaly) {
             case SKIPPED -> describeProcessingAnomaly(ProcessingAnomaly.SKIPPED, count);
             case AHEAD -> translator.translate("consumers.ahead", count);

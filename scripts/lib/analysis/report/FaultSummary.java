@@ -112,16 +112,11 @@ final class FaultSummary {
 
     private String describeLinkFaults(List<Outage> outages) {
         int total = outages.size();
-        if (total > 1) {
-            return translator.number(total) + " " + translator.translate("faults.network", total);
-        }
-
-        return total + " "
-                + outages.get(0)
-                        .fault()
-                        .first()
-                        .text(translator.messages, "summary", total)
-                        .orElse("");
+        InjectedFault first = outages.get(0).fault().first();
+        String label = total > 1
+                ? translator.translate("faults.network", total)
+                : first.text(translator.messages, "summary", total).orElse("");
+        return translator.number(total) + " " + label;
     }
 
     private StatusLine summarizeNodeFaults(List<InjectedFault> faults, List<Outage> outages) {

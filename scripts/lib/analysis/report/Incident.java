@@ -51,11 +51,7 @@ public record Incident(
      *
      * @param fromSeconds the start of the wait, measured from the start of the run
      */
-    record Wait(double fromSeconds, List<Phase> phases) {
-        double seconds() {
-            return phases.stream().mapToDouble(Phase::seconds).sum();
-        }
-    }
+    record Wait(double fromSeconds, List<Phase> phases) {}
 
     /** Returns the short name of a kind of phase, for legends and chart labels. */
     static String phaseName(Gap.Phase kind, ReportTranslator translator) {
@@ -89,7 +85,7 @@ public record Incident(
 
     /** Returns the duration of the longest wait. */
     public double seconds() {
-        return longestWait().seconds();
+        return phases().stream().mapToDouble(Phase::seconds).sum();
     }
 
     public boolean isOver() {

@@ -1,8 +1,6 @@
 package scripts.lib.analysis.report;
 
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Gap;
 
 /** Renders the report's "Where the time went" section, which divides the wait after each fault into phases. */
@@ -90,21 +88,17 @@ final class IncidentBars {
 
     /** The legend identifies phases that are too narrow for a label. It stays empty if only one kind occurs. */
     private Html renderLegend(List<Incident> shown) {
-        Set<Gap.Phase> shownKinds = shown.stream()
-                .flatMap(incident -> incident.phases().stream())
-                .map(Incident.Phase::kind)
-                .collect(Collectors.toSet());
+        List<Gap.Phase> shownKinds = Incident.PHASE_KINDS.stream()
+                .filter(kind -> shown.stream().anyMatch(incident -> incident.hasPhase(kind)))
+                .toList();
         Html legend = Html.of("p").with("class", "meanings of").with("aria-hidden", "true");
         if (shownKinds.size() < 2) {
             return legend;
         }
 
-        for (Gap.Phase kind : Incident.PHASE_KINDS) {
-            if (shownKinds.contains(kind)) {
-                Html entry =
-                        Html.of("span", Incident.phaseName(kind, translator)).with("class", kind.toString());
-                legend.add(entry).text(" ");
-            }
+        for (Gap.Phase kind : shownKinds) {
+            Html entry = Html.of("span", Incident.phaseName(kind, translator)).with("class", kind.toString());
+            legend.add(entry).text(" ");
         }
         return legend;
     }

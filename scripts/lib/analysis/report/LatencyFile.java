@@ -87,16 +87,10 @@ public final class LatencyFile {
         return first == '#' || first == '"';
     }
 
-    /** Returns what is known of a file that cannot be read. */
-    static LatencyFile unreadable() {
-        return new LatencyFile();
-    }
-
     /** Refuses a unit that is not known; null is none. */
     public static void requireUnit(String unit) {
-        if (unit != null && !MICROSECONDS.containsKey(unit)) {
-            throw new Cli.Exit(2, "'" + unit + "' isn't a valid value for --unit. Use ns, us, ms or s.");
-        }
+        boolean isKnown = unit == null || MICROSECONDS.containsKey(unit);
+        Cli.require(isKnown, "'" + unit + "' isn't a valid value for --unit. Use ns, us, ms or s.");
     }
 
     public State state() {

@@ -50,7 +50,7 @@ public final class LivePage implements Closeable {
     /** When the runs were last read, by System.nanoTime(): on a busy machine, later than was meant. */
     private volatile long readAt;
 
-    private boolean isClosing;
+    private volatile boolean isClosing;
 
     public LivePage(List<ReportRun> runs, int port) throws IOException {
         this(runs, port, "--port");
@@ -64,8 +64,7 @@ public final class LivePage implements Closeable {
         server.setExecutor(Executors.newCachedThreadPool(Daemons.named("page")));
         update();
         server.start();
-        poll = Daemons.named("poll").newThread(this::poll);
-        poll.start();
+        poll = Daemons.start("poll", this::poll);
     }
 
     private static HttpServer bind(int port, String option) throws IOException {
@@ -114,10 +113,6 @@ public final class LivePage implements Closeable {
     private synchronized void readerLeft() {
         readers.decrementAndGet();
         notifyAll();
-    }
-
-    private synchronized boolean isClosing() {
-        return isClosing;
     }
 
     private void poll() {
@@ -204,7 +199,8 @@ public final class LivePage implements Closeable {
         try (exchange) {
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
-            if (!isOurName(exchange)) {
+            // A foreign page whose host name resolves to 127.0.0.1 still sends that name.
+            if (!isOurName(String.valueOf(exchange.getRequestHeaders().getFirst("Host")), port())) {
                 text(exchange, 403, "The Host header doesn't match this server. Open the URL shown in the terminal.");
                 return;
             }
@@ -217,11 +213,6 @@ public final class LivePage implements Closeable {
         } finally {
             writingSince.remove(exchange);
         }
-    }
-
-    /** Refuses a page from elsewhere whose host name was made to mean 127.0.0.1: it sends that name. */
-    private boolean isOurName(HttpExchange exchange) {
-        return isOurName(String.valueOf(exchange.getRequestHeaders().getFirst("Host")), port());
     }
 
     /** Browsers leave out HTTP's own port. */
@@ -288,7 +279,7 @@ public final class LivePage implements Closeable {
             while (!isLast) {
                 known = nextVersion(known);
                 writingSince.put(exchange, System.currentTimeMillis());
-                isLast = isClosing();
+                isLast = isClosing;
                 String event = isLast ? "event: end\ndata: " + finalJson() : "data: " + known;
                 out.write(("retry: 500\n" + event + "\n\n").getBytes(StandardCharsets.UTF_8));
                 out.flush();

@@ -230,7 +230,7 @@ public final class PageData {
     private List<Map<String, Object>> errors() {
         List<Map<String, Object>> errors = new ArrayList<>();
         run.errors.forEach((error, tally) ->
-                errors.add(Map.of("error", error, "n", tally.count, "first", run.seconds(tally.first))));
+                errors.add(Map.of("error", error, "n", tally.count(), "first", run.seconds(tally.first()))));
         return errors;
     }
 

@@ -16,6 +16,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -160,37 +161,25 @@ public final class ReportPage {
         List<PageData.OnPage> pages =
                 runs.stream().map(run -> view.apply(run, words)).toList();
         String uplot = "/*!\n" + uplot("LICENSE").replace("*/", "") + "*/\n" + uplot("dist/uPlot.iife.min.js");
-        String script = script();
+        String script = resources(SCRIPTS.stream().map(module -> module + ".js").toArray(String[]::new));
+        String style = resources("colours.css", "page.css", "top.css", "cluster.css");
         String title = "kraft-lab: " + runs.stream().map(run -> run.name).collect(Collectors.joining(", "));
-        Map<String, String> parts = Map.of(
-                "$LANGUAGE",
-                words.language,
-                "$WORDS",
-                json(words.messages.templates("web.")),
-                "$HASHES",
-                hash(uplot) + " " + hash(script),
-                "$TITLE",
-                title.replace("&", "&amp;").replace("<", "&lt;"),
-                "$STYLE",
-                uplot("dist/uPlot.min.css") + resources("colours.css", "page.css", "top.css", "cluster.css"),
-                "$UPLOT",
-                uplot,
-                "$SCRIPT",
-                script,
-                "$TOP",
-                top(pages, words),
-                "$DATA",
-                json(Map.of("runs", dataOf(pages))));
+        Map<String, String> parts = new HashMap<>(kind);
+        parts.put("$LANGUAGE", words.language);
+        parts.put("$WORDS", json(words.messages.templates("web.")));
+        parts.put("$HASHES", hash(uplot) + " " + hash(script));
+        parts.put("$TITLE", title.replace("&", "&amp;").replace("<", "&lt;"));
+        parts.put("$STYLE", uplot("dist/uPlot.min.css") + style);
+        parts.put("$UPLOT", uplot);
+        parts.put("$SCRIPT", script);
+        parts.put("$TOP", top(pages, words));
+        parts.put("$DATA", json(Map.of("runs", dataOf(pages))));
         return PLACEHOLDER
                 .matcher(resource("report/page.html"))
                 .replaceAll(match -> Matcher.quoteReplacement(
                         match.group(1) == null
-                                ? kind.getOrDefault(match.group(), parts.getOrDefault(match.group(), match.group()))
+                                ? parts.getOrDefault(match.group(), match.group())
                                 : words.translate(match.group(1))));
-    }
-
-    private static String script() throws IOException {
-        return resources(SCRIPTS.stream().map(module -> module + ".js").toArray(String[]::new));
     }
 
     public static String resources(String... names) throws IOException {

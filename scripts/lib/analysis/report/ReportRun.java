@@ -295,7 +295,8 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         try {
             latencies = LatencyFile.read(file, unit);
         } catch (IOException e) {
-            latencies = LatencyFile.unreadable();
+            note("note.damaged-file", fileName);
+            return;
         }
         if (latencies.state() == LatencyFile.State.NO_UNIT) {
             note("note.no-unit", fileName);

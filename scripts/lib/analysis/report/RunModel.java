@@ -4,7 +4,6 @@ import static java.util.Map.entry;
 import static scripts.lib.analysis.report.Verdicts.Check.*;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,8 +46,6 @@ final class RunModel {
     final PartitionTimelines partitions = new PartitionTimelines();
     final LongestGaps gaps = new LongestGaps(DRAWN_GAPS);
     final ConsumerGroups consumers = new ConsumerGroups();
-    /** Where gaps stop that have not ended: with the producer, and not with an acknowledgement. */
-    final Set<Long> endsOfOpenGaps = new HashSet<>();
 
     final StateChanges<Controller> controllers = new StateChanges<>(Controller::node);
     final StateChanges<IsrState> replicas = new StateChanges<>(IsrState::goodness);
@@ -141,14 +138,7 @@ final class RunModel {
     record Step(String name, long from, Long to) {}
 
     /** How often something happened, and when first. */
-    static final class Tally {
-        final long first;
-        long count;
-
-        Tally(long first) {
-            this.first = first;
-        }
-    }
+    record Tally(long first, long count) {}
 
     /** What a node's reported state means on the page, which knows them by their place in this list. */
     enum Liveness {
@@ -220,7 +210,6 @@ final class RunModel {
     private void stall(Event event) {
         long began = plausible(event.time("from"));
         long ended = began + Math.round(event.number("ms") * 1000);
-        if (event.denies("ended") && endsOfOpenGaps.size() < MANY) endsOfOpenGaps.add(ended);
         if (event.whole("partition", -1) < 0) {
             gaps.add(began, ended);
         } else {
@@ -236,7 +225,8 @@ final class RunModel {
         String what = message.isEmpty() ? event.text("error") : event.text("error") + ": " + message;
         String error = what + " (" + event.text("outcome", null) + ")";
         boolean listed = errors.size() < ERRORS || errors.containsKey(error);
-        errors.computeIfAbsent(listed ? error : "others", e -> new Tally(event.time())).count++;
+        String key = listed ? error : "others";
+        errors.merge(key, new Tally(event.time(), 1), (known, added) -> new Tally(known.first, known.count + 1));
         errorTimes.add(event.time(), 1);
     }
 
@@ -264,15 +254,10 @@ final class RunModel {
 
     private void topic(Event event) {
         String topic = event.text("topic");
-        for (Object state : event.list("partitions")) {
-            boolean isLed = state instanceof Map<?, ?> fields
-                    && fields.get("partition") instanceof Integer
-                    && fields.get("leader") instanceof Integer;
-            if (isLed) {
-                Map<?, ?> fields = (Map<?, ?>) state;
-                partitions
-                        .of(new TopicPartition(topic, (Integer) fields.get("partition")))
-                        .ifPresent(timeline -> timeline.ledBy((Integer) fields.get("leader"), event.time()));
+        for (Event state : event.objects("partitions")) {
+            if (state.value("partition") instanceof Integer id && state.value("leader") instanceof Integer leader) {
+                TopicPartition partition = new TopicPartition(topic, id);
+                partitions.of(partition).ifPresent(timeline -> timeline.ledBy(leader, event.time()));
             }
         }
     }

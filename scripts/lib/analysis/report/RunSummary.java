@@ -19,7 +19,7 @@ record RunSummary(
         String name,
         String time,
         String origin,
-        RunProgress progress,
+        boolean isRunning,
         String currentStep,
         boolean aborted,
         List<RunSetting> settings,
@@ -50,7 +50,7 @@ record RunSummary(
                 name,
                 describeTime(run, verdictFile, translator),
                 describeOrigin(new Event(run.setup), translator),
-                progress,
+                isRunning,
                 isRunning ? describeCurrentStep(run, translator) : "",
                 verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep && !isRunning),
                 RunSetting.of(run, verdictFile, translator),
@@ -61,10 +61,6 @@ record RunSummary(
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()),
                 run.evidence);
-    }
-
-    boolean isRunning() {
-        return progress == RunProgress.RUNNING;
     }
 
     /** Returns false if no fault caused a wait and all faults share one remark, which the headline already covers. */

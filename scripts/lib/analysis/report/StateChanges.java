@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongToDoubleFunction;
@@ -12,15 +13,11 @@ import java.util.function.ToLongFunction;
  */
 final class StateChanges<S> {
     /** A state and the time, in microseconds, from which it holds. */
-    record Change<S>(long time, S state) {
-        private long interval(long width) {
-            return time / width;
-        }
-    }
+    record Change<S>(long time, S state) {}
 
     private static final int MOST = 4_000;
 
-    private final ToLongFunction<S> goodness;
+    private final Comparator<Change<S>> worstFirst;
     private final int most;
     private List<Change<S>> changes = new ArrayList<>(4);
     private boolean sorted = true;
@@ -33,7 +30,7 @@ final class StateChanges<S> {
 
     /** Keeps at most twice as many changes. */
     StateChanges(ToLongFunction<S> goodness, int most) {
-        this.goodness = goodness;
+        worstFirst = Comparator.comparingLong(change -> goodness.applyAsLong(change.state()));
         this.most = most;
     }
 
@@ -85,22 +82,18 @@ final class StateChanges<S> {
     private List<Change<S>> worstAndLastOfEach(long width) {
         List<Change<S>> few = new ArrayList<>();
         for (int start = 0; start < changes.size(); ) {
-            Change<S> worst = changes.get(start);
+            long interval = changes.get(start).time() / width;
             int end = start;
-            while (end < changes.size()
-                    && changes.get(end).interval(width) == changes.get(start).interval(width)) {
-                worst = worse(worst, changes.get(end++));
+            while (end < changes.size() && changes.get(end).time() / width == interval) {
+                end++;
             }
+            Change<S> worst = Collections.min(changes.subList(start, end), worstFirst);
             Change<S> last = changes.get(end - 1);
             if (worst != last) few.add(worst);
             few.add(last);
             start = end;
         }
         return few;
-    }
-
-    private Change<S> worse(Change<S> one, Change<S> other) {
-        return goodness.applyAsLong(other.state()) < goodness.applyAsLong(one.state()) ? other : one;
     }
 
     static <S> double[] times(List<Change<S>> changes, LongToDoubleFunction seconds) {

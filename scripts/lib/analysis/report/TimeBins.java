@@ -1,6 +1,6 @@
 package scripts.lib.analysis.report;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongToDoubleFunction;
@@ -13,12 +13,21 @@ import java.util.stream.IntStream;
 final class TimeBins {
     private static final int MOST = 4_096;
 
+    private static final class Bin {
+        private long count;
+        private long sum;
+        private long max;
+
+        private void add(long addedCount, long addedSum, long addedMax) {
+            count += addedCount;
+            sum += addedSum;
+            max = Math.max(max, addedMax);
+        }
+    }
+
     private long width;
     private long first;
-    private int used;
-    private long[] count = new long[64];
-    private long[] sum = new long[64];
-    private long[] max = new long[64];
+    private List<Bin> bins = new ArrayList<>();
 
     TimeBins(long widthUs) {
         width = widthUs;
@@ -35,89 +44,61 @@ final class TimeBins {
 
     /** Returns how much each bin has counted. */
     long[] counts() {
-        return Arrays.copyOf(count, used);
+        return bins.stream().mapToLong(bin -> bin.count).toArray();
     }
 
     void add(long us, long value) {
-        int at = binOf(us);
-        count[at]++;
-        sum[at] += value;
-        max[at] = Math.max(max[at], value);
+        binOf(us).add(1, value, value);
     }
 
     /** Counts what happened several times at once and has no value. */
     void count(long us, long times) {
-        int at = binOf(us); // may make the arrays longer
-        count[at] += times;
+        binOf(us).count += times;
     }
 
-    private int binOf(long us) {
-        if (used == 0) first = Math.floorDiv(us, width);
+    private Bin binOf(long us) {
+        if (bins.isEmpty()) {
+            first = Math.floorDiv(us, width);
+        }
         while (binsTo(Math.floorDiv(us, width)) > MOST) doubleWidth();
+
         long bin = Math.floorDiv(us, width);
-        if (bin < first) shift((int) (first - bin));
-        int at = (int) (bin - first);
-        grow(at + 1);
-        used = Math.max(used, at + 1);
-        return at;
+        for (; first > bin; first--) {
+            bins.add(0, new Bin());
+        }
+        while (first + bins.size() <= bin) {
+            bins.add(new Bin());
+        }
+        return bins.get((int) (bin - first));
     }
 
     private long binsTo(long bin) {
-        return Math.max(bin, first + used - 1) - Math.min(bin, first) + 1;
-    }
-
-    private void grow(int size) {
-        if (size <= count.length) return;
-        int length = Math.max(size, Math.min(MOST, 2 * count.length));
-        count = Arrays.copyOf(count, length);
-        sum = Arrays.copyOf(sum, length);
-        max = Arrays.copyOf(max, length);
-    }
-
-    private void shift(int by) {
-        grow(used + by);
-        for (long[] bins : List.of(count, sum, max)) {
-            System.arraycopy(bins, 0, bins, by, used);
-            Arrays.fill(bins, 0, by, 0);
-        }
-        used += by;
-        first -= by;
+        return Math.max(bin, first + bins.size() - 1) - Math.min(bin, first) + 1;
     }
 
     private void doubleWidth() {
-        long half = Math.floorDiv(first, 2L);
-        for (int from = 0; from < used; from++) {
-            int to = (int) (Math.floorDiv(first + from, 2L) - half);
-            move(from, to);
-        }
-        used = (int) (Math.floorDiv(first + used - 1, 2L) - half) + 1;
-        first = half;
+        List<Bin> narrowBins = bins;
+        long us = fromUs();
+        bins = new ArrayList<>();
         width *= 2;
-    }
-
-    private void move(int from, int to) {
-        long movedCount = count[from];
-        long movedSum = sum[from];
-        long movedMax = max[from];
-        count[from] = 0;
-        sum[from] = 0;
-        max[from] = 0;
-        count[to] += movedCount;
-        sum[to] += movedSum;
-        max[to] = Math.max(max[to], movedMax);
+        for (Bin narrow : narrowBins) {
+            binOf(us).add(narrow.count, narrow.sum, narrow.max);
+            us += width / 2;
+        }
     }
 
     /** Returns the bins that are not empty, their times in the page's seconds. */
     Map<String, Object> forPage(LongToDoubleFunction seconds) {
-        int[] filled = IntStream.range(0, used).filter(i -> count[i] > 0).toArray();
+        List<Bin> filled = bins.stream().filter(bin -> bin.count > 0).toList();
+        double[] times = IntStream.range(0, bins.size())
+                .filter(i -> bins.get(i).count > 0)
+                .mapToDouble(i -> seconds.applyAsDouble((first + i) * width))
+                .toArray();
         return Map.of(
                 "width", width / 1e6,
-                "x",
-                        Arrays.stream(filled)
-                                .mapToDouble(i -> seconds.applyAsDouble((first + i) * width))
-                                .toArray(),
-                "n", Arrays.stream(filled).mapToLong(i -> count[i]).toArray(),
-                "mean", Arrays.stream(filled).mapToLong(i -> sum[i] / count[i]).toArray(),
-                "max", Arrays.stream(filled).mapToLong(i -> max[i]).toArray());
+                "x", times,
+                "n", filled.stream().mapToLong(bin -> bin.count).toArray(),
+                "mean", filled.stream().mapToLong(bin -> bin.sum / bin.count).toArray(),
+                "max", filled.stream().mapToLong(bin -> bin.max).toArray());
     }
 }

@@ -90,7 +90,7 @@ public record PhaseChart(String title, List<Row> rows) implements Chart {
         long longestMs = rows.stream().mapToLong(Row::durationMs).max().orElse(1);
         double pixelsPerMs = (PngCanvas.WIDTH_PX - 2.0 * SIDE_MARGIN_PX) / Math.max(1, longestMs);
 
-        PngCanvas canvas = new PngCanvas();
+        PngCanvas canvas = new PngCanvas(FIRST_ROW_TOP_PX + rows.size() * ROW_HEIGHT_PX + BOTTOM_MARGIN_PX);
         canvas.drawText(SIDE_MARGIN_PX, TITLE_BASELINE_PX, PngCanvas.Alignment.LEFT, Chart.sanitize(title));
 
         int rowTop = FIRST_ROW_TOP_PX;
@@ -98,7 +98,7 @@ public record PhaseChart(String title, List<Row> rows) implements Chart {
             drawRow(canvas, row, rowTop, pixelsPerMs);
             rowTop += ROW_HEIGHT_PX;
         }
-        return canvas.toPng(rowTop + BOTTOM_MARGIN_PX);
+        return canvas.toPng();
     }
 
     private static void drawRow(PngCanvas canvas, Row row, int rowTop, double pixelsPerMs) {

@@ -11,13 +11,10 @@ import java.awt.geom.Rectangle2D;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
 import javax.imageio.ImageIO;
 
 /**
- * Collects drawing operations and renders them as a PNG image. Jupyter displays PNG in every notebook, but not SVG. The
+ * Draws the shapes and the labels of a chart into a PNG image. Jupyter displays PNG in every notebook, but not SVG. The
  * image has a white background, so it stays readable in a dark theme.
  */
 final class PngCanvas {
@@ -51,43 +48,12 @@ final class PngCanvas {
         ImageIO.setUseCache(false);
     }
 
-    private final List<Consumer<Graphics2D>> operations = new ArrayList<>();
+    private final BufferedImage image;
+    private final Graphics2D graphics;
 
-    void fillRectangle(double x, double y, double width, double height, String color) {
-        addOperation(color, graphics -> graphics.fill(new Rectangle2D.Double(x, y, width, height)));
-    }
-
-    void drawLine(double x1, double y1, double x2, double y2, String color) {
-        addOperation(color, graphics -> graphics.draw(new Line2D.Double(x1, y1, x2, y2)));
-    }
-
-    void drawCurve(Shape curve, String color) {
-        addOperation(color, graphics -> graphics.fill(new BasicStroke(CURVE_WIDTH_PX).createStrokedShape(curve)));
-    }
-
-    void drawText(double x, double baseline, Alignment alignment, String text) {
-        addOperation(TEXT_COLOR, graphics -> {
-            try {
-                String shown = alignment == Alignment.LEFT ? shorten(text, graphics, WIDTH_PX - MARGIN_PX - x) : text;
-                double width = graphics.getFontMetrics().stringWidth(shown);
-                graphics.drawString(shown, (float) (x - alignment.fractionLeftOfX * width), (float) baseline);
-            } catch (RuntimeException | InternalError | LinkageError noFonts) {
-                // The machine has no fonts. The chart is still useful, because its caption contains the numbers.
-            }
-        });
-    }
-
-    private static String shorten(String text, Graphics2D graphics, double roomPx) {
-        String shown = text;
-        for (int end = text.length(); end > 0 && graphics.getFontMetrics().stringWidth(shown) > roomPx; end--) {
-            shown = text.substring(0, end - 1) + "...";
-        }
-        return shown;
-    }
-
-    byte[] toPng(int heightPx) throws IOException {
-        BufferedImage image = new BufferedImage(SCALE * WIDTH_PX, SCALE * heightPx, BufferedImage.TYPE_INT_RGB);
-        Graphics2D graphics = image.createGraphics();
+    PngCanvas(int heightPx) {
+        image = new BufferedImage(SCALE * WIDTH_PX, SCALE * heightPx, BufferedImage.TYPE_INT_RGB);
+        graphics = image.createGraphics();
         graphics.scale(SCALE, SCALE);
         graphics.setRenderingHint(RenderingHints.KEY_ANTIALIASING, RenderingHints.VALUE_ANTIALIAS_ON);
         graphics.setRenderingHint(RenderingHints.KEY_STROKE_CONTROL, RenderingHints.VALUE_STROKE_PURE);
@@ -95,17 +61,45 @@ final class PngCanvas {
 
         graphics.setColor(Color.WHITE);
         graphics.fillRect(0, 0, WIDTH_PX, heightPx);
-        operations.forEach(operation -> operation.accept(graphics));
+    }
 
+    void fillRectangle(double x, double y, double width, double height, String color) {
+        graphics.setColor(Color.decode(color));
+        graphics.fill(new Rectangle2D.Double(x, y, width, height));
+    }
+
+    void drawLine(double x1, double y1, double x2, double y2, String color) {
+        graphics.setColor(Color.decode(color));
+        graphics.draw(new Line2D.Double(x1, y1, x2, y2));
+    }
+
+    void drawCurve(Shape curve, String color) {
+        graphics.setColor(Color.decode(color));
+        graphics.fill(new BasicStroke(CURVE_WIDTH_PX).createStrokedShape(curve));
+    }
+
+    void drawText(double x, double baseline, Alignment alignment, String text) {
+        graphics.setColor(Color.decode(TEXT_COLOR));
+        try {
+            String shown = alignment == Alignment.LEFT ? shorten(text, WIDTH_PX - MARGIN_PX - x) : text;
+            double width = graphics.getFontMetrics().stringWidth(shown);
+            graphics.drawString(shown, (float) (x - alignment.fractionLeftOfX * width), (float) baseline);
+        } catch (RuntimeException | InternalError | LinkageError noFonts) {
+            // The machine has no fonts. The chart is still useful, because its caption contains the numbers.
+        }
+    }
+
+    private String shorten(String text, double roomPx) {
+        String shown = text;
+        for (int end = text.length(); end > 0 && graphics.getFontMetrics().stringWidth(shown) > roomPx; end--) {
+            shown = text.substring(0, end - 1) + "...";
+        }
+        return shown;
+    }
+
+    byte[] toPng() throws IOException {
         ByteArrayOutputStream png = new ByteArrayOutputStream();
         ImageIO.write(image, "png", png);
         return png.toByteArray();
-    }
-
-    private void addOperation(String color, Consumer<Graphics2D> operation) {
-        operations.add(graphics -> {
-            graphics.setColor(Color.decode(color));
-            operation.accept(graphics);
-        });
     }
 }

@@ -72,13 +72,13 @@ public record RateChart(Names names, long secondsPerPoint, double[] rates, long 
 
     @Override
     public byte[] png() throws IOException {
-        PngCanvas canvas = new PngCanvas();
+        PngCanvas canvas = new PngCanvas(HEIGHT_PX);
         canvas.drawText(PLOT_LEFT_PX, TITLE_BASELINE_PX, Alignment.LEFT, Chart.sanitize(names.title));
         drawRateAxis(canvas);
         drawTimeAxis(canvas);
         drawMarks(canvas);
         drawRates(canvas);
-        return canvas.toPng(HEIGHT_PX);
+        return canvas.toPng();
     }
 
     private void drawRateAxis(PngCanvas canvas) {

@@ -137,9 +137,9 @@ public class Grade implements Callable<Integer> {
         String csv = marks.csv();
         Optional<Path> gradebook = chooseGradebook(csv);
 
-        String html = new GradePage(grades, messages).html();
-        Optional<Path> keptReport = GradeFiles.containsOtherReport(reportFile, html, csv)
-                ? EarlierReport.protect(reportFile, this::askToReplace, messages)
+        String html = GradeFiles.header(csv) + new GradePage(grades, messages).html();
+        Optional<Path> keptReport = GradeFiles.containsOtherReport(reportFile, html)
+                ? EarlierReport.protect(reportFile, askToReplace(messages.text("grade.replace", reportFile)), messages)
                 : Optional.empty();
 
         int width = TerminalWidth.of(common.out);
@@ -154,8 +154,8 @@ public class Grade implements Callable<Integer> {
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));
 
         keptReport.ifPresent(file -> common.say("%s", messages.text("grade.kept", file)));
-        writePage(html, csv);
-        gradebook.ifPresent(file -> writeGradebook(file, csv));
+        write(reportFile, html, "the HTML report " + reportFile, "--out");
+        gradebook.ifPresent(file -> write(file, csv, file.toString(), "--csv"));
 
         if (!common.json && isTerminal) {
             String gradebookHint = gradebook
@@ -202,24 +202,13 @@ public class Grade implements Callable<Integer> {
         return Optional.empty();
     }
 
-    private void writePage(String html, String csv) {
+    private static void write(Path file, String text, String name, String option) {
         try {
-            GradeFiles.writePage(reportFile, html, csv);
+            GradeFiles.write(file, text);
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.FAILED,
-                    "Cannot write the HTML report " + reportFile + ": " + OwnFiles.reason(e)
-                            + ". Choose another file with --out.");
-        }
-    }
-
-    private static void writeGradebook(Path file, String csv) {
-        try {
-            GradeFiles.write(file, csv);
-        } catch (IOException e) {
-            throw new Cli.Exit(
-                    Cli.FAILED,
-                    "Cannot write " + file + ": " + OwnFiles.reason(e) + ". Choose another file with --csv.");
+                    "Cannot write " + name + ": " + OwnFiles.reason(e) + ". Choose another file with " + option + ".");
         }
     }
 }

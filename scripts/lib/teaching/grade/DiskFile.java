@@ -13,11 +13,9 @@ import scripts.lib.core.cli.Cli;
 record DiskFile(String name, Path path, SubmittedFile.Type type) implements SubmittedFile {
     /** A command-line argument may be a symbolic link, because the teacher chose it. */
     static DiskFile ofArgument(Path argument) {
-        if (!Files.exists(argument)) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    Cli.printable(argument) + " doesn't exist. Specify a directory or an archive of submissions.");
-        }
+        Cli.require(
+                Files.exists(argument),
+                Cli.printable(argument) + " doesn't exist. Specify a directory or an archive of submissions.");
 
         // "." would be useless as the name of a run, so use the directory's real name.
         boolean isWorkingDirectory = argument.normalize().toString().isEmpty();

@@ -11,21 +11,15 @@ import scripts.lib.core.os.OwnFiles;
 
 /** Protects an existing HTML report that the grade command is about to replace. */
 public final class EarlierReport {
-    /** Asks the teacher a question. */
-    public interface Prompt {
-        /** Returns empty if there is no terminal, or if its input has ended. */
-        Optional<String> ask(String question) throws IOException;
-    }
-
     private EarlierReport() {}
 
     /**
-     * Asks whether the report may be replaced, and exits if the teacher declines. Without an answer, it keeps a copy.
+     * Exits if the teacher has declined to replace the report. Without an answer, it keeps a copy.
      *
+     * @param answer empty if there is no terminal, or if its input has ended
      * @return the path of the copy, if one was made
      */
-    public static Optional<Path> protect(Path page, Prompt prompt, Messages messages) throws IOException {
-        Optional<String> answer = prompt.ask(messages.text("grade.replace", page));
+    public static Optional<Path> protect(Path page, Optional<String> answer, Messages messages) {
         if (answer.isEmpty()) {
             try {
                 return Optional.of(copy(GradeFiles.resolveLink(page)));

@@ -57,14 +57,9 @@ public final class GradeFiles {
     }
 
     /** Returns true if the file contains an earlier report that differs from the new one. */
-    public static boolean containsOtherReport(Path page, String html, String csv) throws IOException {
-        byte[] newReport = (header(csv) + html).getBytes(StandardCharsets.UTF_8);
+    public static boolean containsOtherReport(Path page, String html) throws IOException {
+        byte[] newReport = html.getBytes(StandardCharsets.UTF_8);
         return OwnFiles.begins(resolveLink(page), PAGE_HEADER) && !Arrays.equals(Files.readAllBytes(page), newReport);
-    }
-
-    /** Writes the report, with a header that identifies it and the CSV file that belongs to it. */
-    public static void writePage(Path page, String html, String csv) throws IOException {
-        write(page, header(csv) + html);
     }
 
     public static void write(Path file, String text) throws IOException {
@@ -91,7 +86,8 @@ public final class GradeFiles {
         return Files.isSymbolicLink(file) && Files.isRegularFile(file) ? file.toRealPath() : file;
     }
 
-    private static String header(String csv) {
+    /** Returns the first lines of a report, which identify it and the CSV file that belongs to it. */
+    public static String header(String csv) {
         try {
             byte[] checksum = MessageDigest.getInstance("SHA-256").digest(csv.getBytes(StandardCharsets.UTF_8));
             return PAGE_HEADER + "\n<!-- SHA-256 of the CSV file: "

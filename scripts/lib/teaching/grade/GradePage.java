@@ -39,7 +39,7 @@ public final class GradePage {
         results = new StudentResults(grades, messages);
     }
 
-    /** Returns the report without the header, which {@link GradeFiles} adds. */
+    /** Returns the report without its {@link GradeFiles#header}. */
     public String html() throws IOException {
         StringBuilder css = new StringBuilder();
         for (String stylesheet : STYLESHEETS) {

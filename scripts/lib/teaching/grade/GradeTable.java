@@ -97,12 +97,8 @@ public final class GradeTable {
 
     /** Returns a line for each problem, overload warning and wrong answer, prefixed with the run's name. */
     private List<String> details(Grades.Entry entry) {
-        List<String> lines = new ArrayList<>();
-        for (Remark.Kind kind : Remark.Kind.values()) {
-            if (kind != Remark.Kind.NOTE) {
-                lines.addAll(entry.describeRemarks(kind, messages));
-            }
-        }
+        List<String> lines = new ArrayList<>(entry.describeRemarks(Remark.Kind.DISAGREES, messages));
+        lines.addAll(entry.describeRemarks(Remark.Kind.MISSING, messages));
         entry.find("busy").ifPresent(warning -> lines.add(warning.describe(messages)));
         entry.run().answers().stream()
                 .filter(answer -> !answer.isRight())

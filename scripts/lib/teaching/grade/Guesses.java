@@ -76,6 +76,7 @@ public final class Guesses {
     private final Map<Question, List<Guess>> guesses = new EnumMap<>(Question.class);
     private final Map<Question, Solution> solutions = new EnumMap<>(Question.class);
     private final NavigableMap<Long, Integer> controllerByTimeMicros = new TreeMap<>();
+    private final OutageStream outageStream = new OutageStream();
 
     private Guesses() {}
 
@@ -95,12 +96,9 @@ public final class Guesses {
                 .orElseThrow(() -> new Cli.Exit(
                         Cli.USAGE,
                         "'" + name + "' isn't a known question. Use rate, controller, wait, phase or lost."));
-        if (!isValid(question, guess)) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "'" + guess + "' isn't a valid guess for '" + question + "'. Specify " + question.expectedGuess
-                            + ".");
-        }
+        Cli.require(
+                isValid(question, guess),
+                "'" + guess + "' isn't a valid guess for '" + question + "'. Specify " + question.expectedGuess + ".");
         return Map.entry(question, guess);
     }
 
@@ -154,21 +152,14 @@ public final class Guesses {
     /** Grades the guesses in an event file. A guess has an empty solution if the run hasn't revealed it yet. */
     public static List<GradedAnswer> gradeAll(File eventsFile) throws IOException {
         Guesses grader = new Guesses();
-        OutageStream outageStream = new OutageStream();
         try (InputStream in = TextFile.open(eventsFile)) {
-            EventReader reader = new EventReader(
-                    event -> {
-                        grader.onEvent(event);
-                        outageStream.add(event);
-                    },
-                    damage -> {});
-            reader.readAll(in);
+            new EventReader(grader::onEvent, damage -> {}).readAll(in);
         }
         if (grader.guesses.isEmpty()) {
             return List.of();
         }
 
-        List<Outage> outages = OutageAnalysis.of(outageStream).outages();
+        List<Outage> outages = OutageAnalysis.of(grader.outageStream).outages();
         if (!outages.isEmpty()) {
             grader.solveWaitAndPhase(outages.get(0));
             long secondFaultMicros =
@@ -189,6 +180,7 @@ public final class Guesses {
             case "verdict" -> recordSolution(Question.LOST, event.whole("lost", 0), event.time());
             default -> {}
         }
+        outageStream.add(event);
     }
 
     /** Skips events that include a solution, because they are the output of an earlier grading. */

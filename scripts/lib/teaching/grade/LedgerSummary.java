@@ -16,7 +16,6 @@ final class LedgerSummary {
 
     private static final long UNKNOWN = -1;
 
-    String run = "";
     String producer = "";
 
     /** The total from the ledger's last line. It is negative if that line is missing. */
@@ -54,7 +53,7 @@ final class LedgerSummary {
     private void onLine(Event line) {
         if (line.has("run")) {
             headerCount++;
-            run = line.text("run");
+            line.text("run"); // A header with an invalid run ID counts as damaged.
             producer = line.text("producer", "");
             hasBuiltInFormat = line.whole("ledger", 0) == BUILT_IN_FORMAT_VERSION;
         } else if (line.has("end")) {

@@ -61,10 +61,7 @@ final class Roster {
     private void addArgument(Finding argument, int position) {
         if (containsDownload(argument)) {
             addDownload(argument);
-            return;
-        }
-
-        if (holdsClass(argument)) {
+        } else if (holdsClass(argument)) {
             addClass(argument);
         } else {
             add("argument " + position, plainName(argument), Optional.empty(), argument);

@@ -146,19 +146,13 @@ public final class StudentResults {
     }
 
     private Optional<String> describeMissing(Grades.Entry entry) {
-        List<Remark> missing = entry.remarks().stream()
+        return entry.remarks().stream()
                 .filter(remark -> remark.kind() == Remark.Kind.MISSING)
-                .toList();
-        if (missing.isEmpty()) {
-            return Optional.empty();
-        }
-
-        return Optional.of(missing.stream()
                 .map(remark -> hasOnlyEvents(entry) && !remark.key().startsWith(Assignment.KEY_PREFIX)
                         ? messages.text("result.only-events")
                         : messages.text("result." + remark.key(), remark.args()))
                 .distinct()
-                .collect(Collectors.joining(", ")));
+                .reduce((all, next) -> all + ", " + next);
     }
 
     /** A mystery can lose records by design, so its verdict says nothing about the student's work. */

@@ -163,15 +163,10 @@ final class WrittenReasons {
         String text = prose.lines()
                 .filter(line -> !original.containsLine("$ " + line)
                         && !JUPYTER_ONLY.matcher(line).find())
-                .collect(Collectors.joining("\n"));
-        return new WrittenReason(WrittenReason.Kind.ADDED, fileName, tidy(withoutLinesOf(original, text)));
-    }
-
-    private static String withoutLinesOf(StoredText original, String text) {
-        return text.lines()
                 .filter(line -> line.isBlank() || !isFrom(original, line))
                 .map(WrittenReasons::unquote)
                 .collect(Collectors.joining("\n"));
+        return new WrittenReason(WrittenReason.Kind.ADDED, fileName, tidy(text));
     }
 
     /** An editor may have wrapped the original's lines differently. */

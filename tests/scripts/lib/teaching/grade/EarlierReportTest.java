@@ -38,7 +38,7 @@ class EarlierReportTest {
     }
 
     private Optional<Path> answer(String answer) throws IOException {
-        return EarlierReport.protect(page, question -> Optional.of(answer), Grades.messages("en"));
+        return EarlierReport.protect(page, Optional.of(answer), Grades.messages("en"));
     }
 
     @Test

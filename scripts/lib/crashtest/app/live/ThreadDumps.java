@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.app.live;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -84,9 +85,13 @@ final class ThreadDumps {
 
     private List<ThreadState> dumpPython(ProcessHandle process) throws IOException, InterruptedException {
         long start = log.size();
+        Supplier<List<ThreadState>> dump = () -> PythonDump.read(linesFrom(start));
+
+        // A filter such as tee may pass the dump on only after the process has exited.
         boolean isComplete = DumpSignals.abort(process)
-                && Await.within(DUMP_TIMEOUT, () -> process.info().command().isEmpty());
-        return isComplete ? PythonDump.read(linesFrom(start)) : List.of();
+                && Await.within(DUMP_TIMEOUT, () -> process.info().command().isEmpty())
+                && Await.within(DUMP_TIMEOUT, () -> !dump.get().isEmpty());
+        return isComplete ? dump.get() : List.of();
     }
 
     private List<String> linesFrom(long position) {

@@ -92,6 +92,22 @@ class ThreadDumpsTest {
     }
 
     @Test
+    void aDumpIsFoundIfAFilterPassesItOnAfterTheProcessHasExited() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "Python isn't installed");
+        assumeTrue(Files.exists(Path.of("/usr/bin/perl")), "Perl isn't installed");
+        String source = """
+            import socket
+            socket.create_connection(("127.0.0.1", PORT)).makefile("rb").read(2)
+            """;
+        String slowFilter = "/usr/bin/perl -e '@lines = <STDIN>; select(undef, undef, undef, 0.3); print @lines'";
+
+        Optional<String> line =
+                findLine("app.py", source, List.of("sh", "-c", "/usr/bin/python3 $0 2>&1 | " + slowFilter));
+
+        assertEquals(Optional.of("app.py:2"), line);
+    }
+
+    @Test
     void aWorkerShowsItsLineAndNoOtherProcessReactsToItsDeath() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "Python isn't installed");
         String source = """

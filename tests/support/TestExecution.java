@@ -38,8 +38,8 @@ import support.TestOutcome.Status;
 
 /** Runs the selected tests in this JVM through JUnit, and reports their outcomes. */
 public final class TestExecution implements TestExecutionListener {
-    /** A lane whose name ends with this marker and 0 or 1 runs only that half of the classes with its tags. */
-    static final String HALF = ", half ";
+    /** A lane whose name ends with this marker and 0, 1 or 2 runs only that third of the classes with its tags. */
+    static final String THIRD = ", third ";
 
     private static final int MAX_STACK_TRACE_LINES = 120;
 
@@ -122,10 +122,10 @@ public final class TestExecution implements TestExecutionListener {
         options.excludedTags().forEach(tag -> filters.add(TagFilter.excludeTags(tag)));
 
         if (options.lane() != null) {
-            String[] tagsAndHalf = options.lane().split(HALF);
-            filters.add(TagFilter.includeTags(tagsAndHalf[0]));
-            if (tagsAndHalf.length > 1) {
-                filters.add(inHalf(Integer.parseInt(tagsAndHalf[1])));
+            String[] tagsAndThird = options.lane().split(THIRD);
+            filters.add(TagFilter.includeTags(tagsAndThird[0]));
+            if (tagsAndThird.length > 1) {
+                filters.add(inThird(Integer.parseInt(tagsAndThird[1])));
             }
         }
         return filters;
@@ -140,9 +140,9 @@ public final class TestExecution implements TestExecutionListener {
                 .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
     }
 
-    private static PostDiscoveryFilter inHalf(int half) {
+    private static PostDiscoveryFilter inThird(int third) {
         return test -> FilterResult.includedIf(!(test.getSource().orElse(null) instanceof MethodSource method)
-                || Math.floorMod(method.getClassName().hashCode(), 2) == half);
+                || Math.floorMod(method.getClassName().hashCode(), 3) == third);
     }
 
     private static Path testJar() {

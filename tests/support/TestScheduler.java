@@ -44,8 +44,9 @@ public final class TestScheduler {
             "shapes",
             Tags.KUBERNETES,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
-            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 0,
-            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 1,
+            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 0,
+            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 1,
+"!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 2,
             "screen",
             Tags.WINDOWS);
 

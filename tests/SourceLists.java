@@ -52,15 +52,24 @@ final class SourceLists {
 
     /** Several scripts use these classes, so each gets a list for them to include. This doesn't affect any build. */
     private static final List<String> SHARED_CLASSES = List.of(
+            "scripts.lib.analysis.outage.Outage",
             "scripts.lib.analysis.outage.OutageAnalysis",
             "scripts.lib.analysis.report.ReportPage",
             "scripts.lib.checks.delivery.DeliveryCheck",
+            "scripts.lib.checks.log.TopicReader",
+            "scripts.lib.checks.processing.ProcessingChecker",
+            "scripts.lib.checks.replicas.ReplicaCheck",
+            "scripts.lib.checks.reported.ReportedStoredCheck",
             "scripts.lib.clients.witness.WitnessProxy",
+            "scripts.lib.cluster.embedded.EmbeddedCluster",
             "scripts.lib.cluster.embedded.LocalCluster",
             "scripts.lib.core.cli.Cli",
+            "scripts.lib.core.os.OwnFiles",
             "scripts.lib.crashtest.run.Families",
             "scripts.lib.experiments.engine.Engine",
-            "scripts.lib.faults.timeline.FaultTimeline");
+            "scripts.lib.experiments.explore.Exploration",
+            "scripts.lib.faults.timeline.FaultTimeline",
+            "scripts.lib.teaching.grade.Guesses");
 
     private final Map<String, Path> filesByClass = new TreeMap<>();
     private final Map<Path, Set<Path>> dependencies = new HashMap<>();

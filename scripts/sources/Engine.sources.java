@@ -1,14 +1,12 @@
 // Generated for scripts/lib/experiments/engine/Engine.java by './jbang format'. Do not edit.
 //SOURCES PowerOff.sources.java
-//SOURCES FaultTimeline.sources.java
+//SOURCES Outage.sources.java
 //SOURCES ProbeCluster.sources.java
 //SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties
 //FILES engine-messages_ru.properties=../lib/experiments/engine/engine-messages_ru.properties
 //FILES experiment-messages.properties=../lib/cluster/runtime/experiment-messages.properties
 //FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
-//FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
-//FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt
 //FILES scenarios/classic-small.txt=../lib/experiments/scenario/builtin/classic-small.txt
@@ -38,15 +36,8 @@
 //FILES scenarios/torn-write.txt=../lib/experiments/scenario/builtin/torn-write.txt
 //FILES scenarios/zombie.txt=../lib/experiments/scenario/builtin/zombie.txt
 //SOURCES ../WatchIsr.java
-//SOURCES ../lib/analysis/outage/Gap.java
-//SOURCES ../lib/analysis/outage/GroupOutage.java
-//SOURCES ../lib/analysis/outage/Outage.java
-//SOURCES ../lib/analysis/outage/OutageStream.java
-//SOURCES ../lib/analysis/outage/Recovery.java
-//SOURCES ../lib/analysis/outage/SendTimes.java
 //SOURCES ../lib/checks/delivery/PowerCuts.java
 //SOURCES ../lib/checks/delivery/PowerLoss.java
-//SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/cluster/embedded/ClusterOptions.java
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
@@ -59,9 +50,6 @@
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
-//SOURCES ../lib/core/cli/TextFile.java
-//SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java

@@ -12,11 +12,8 @@
 //SOURCES ../lib/checks/reported/RecordId.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/cli/Daemons.java
-//SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
@@ -76,7 +73,6 @@
 //SOURCES ../lib/crashtest/checks/RowStories.java
 //SOURCES ../lib/crashtest/checks/SinkOutput.java
 //SOURCES ../lib/crashtest/checks/StallCheck.java
-//SOURCES ../lib/crashtest/checks/SymptomCheck.java
 //SOURCES ../lib/crashtest/checks/TopicOutput.java
 //SOURCES ../lib/crashtest/faults/AppTraits.java
 //SOURCES ../lib/crashtest/faults/Family.java
@@ -110,8 +106,8 @@
 //SOURCES ../lib/crashtest/faults/eachcall/Fate.java
 //SOURCES ../lib/crashtest/faults/eachcall/Fates.java
 //SOURCES ../lib/crashtest/faults/eachcall/Gap.java
-//SOURCES ../lib/crashtest/faults/eachcall/HeldCalls.java
-//SOURCES ../lib/crashtest/faults/eachcall/LastingFailures.java
+//SOURCES ../lib/crashtest/faults/eachcall/HeldCall.java
+//SOURCES ../lib/crashtest/faults/eachcall/LastingFailure.java
 //SOURCES ../lib/crashtest/faults/eachcall/Mark.java
 //SOURCES ../lib/crashtest/faults/eachcall/PlannedTable.java
 //SOURCES ../lib/crashtest/faults/eachcall/Point.java
@@ -148,7 +144,6 @@
 //SOURCES ../lib/crashtest/history/OutputRoles.java
 //SOURCES ../lib/crashtest/history/Period.java
 //SOURCES ../lib/crashtest/history/RunClock.java
-//SOURCES ../lib/crashtest/input/AlterableInput.java
 //SOURCES ../lib/crashtest/input/AppRecord.java
 //SOURCES ../lib/crashtest/input/HttpInput.java
 //SOURCES ../lib/crashtest/input/InputChannel.java

@@ -1,21 +1,3 @@
 // Generated for scripts/Guess.java by './jbang format'. Do not edit.
-//SOURCES OutageAnalysis.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
-//FILES former-mystery-texts.properties=../lib/teaching/mystery/former-mystery-texts.properties
-//FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
-//FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
-//FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
-//SOURCES ../KillNode.java
-//SOURCES ../lib/core/cli/Daemons.java
-//SOURCES ../lib/core/cli/OperatingSystem.java
+//SOURCES Guesses.sources.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/teaching/grade/Guesses.java
-//SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
-//SOURCES ../lib/teaching/mystery/MysteryAnswers.java
-//SOURCES ../lib/teaching/mystery/MysteryConsole.java
-//SOURCES ../lib/teaching/mystery/MysteryFacts.java
-//SOURCES ../lib/teaching/mystery/MysteryFault.java
-//SOURCES ../lib/teaching/mystery/MysteryPrompt.java
-//SOURCES ../lib/teaching/mystery/MysteryWording.java
-//SOURCES ../lib/teaching/mystery/Question.java
-//SOURCES ../lib/teaching/mystery/Remedy.java

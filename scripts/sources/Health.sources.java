@@ -1,5 +1,5 @@
 // Generated for scripts/Health.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
@@ -41,12 +41,9 @@
 //SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
-//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/Voters.java
-//SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/RunLock.java

@@ -1,26 +1,13 @@
 // Generated for scripts/lib/analysis/outage/OutageAnalysis.java by './jbang format'. Do not edit.
-//SOURCES FaultTimeline.sources.java
-//FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
-//FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//SOURCES Outage.sources.java
 //SOURCES ../lib/analysis/outage/Division.java
-//SOURCES ../lib/analysis/outage/Gap.java
 //SOURCES ../lib/analysis/outage/GroupAnalysis.java
-//SOURCES ../lib/analysis/outage/GroupOutage.java
 //SOURCES ../lib/analysis/outage/GroupStalls.java
-//SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
 //SOURCES ../lib/analysis/outage/OutageFindings.java
 //SOURCES ../lib/analysis/outage/OutageMoments.java
-//SOURCES ../lib/analysis/outage/OutageStream.java
 //SOURCES ../lib/analysis/outage/OutageWaits.java
-//SOURCES ../lib/analysis/outage/Recovery.java
-//SOURCES ../lib/analysis/outage/SendTimes.java
 //SOURCES ../lib/analysis/outage/WriteRecovery.java
-//SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
-//SOURCES ../lib/core/cli/TextFile.java
-//SOURCES ../lib/core/events/EventFields.java
-//SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java

@@ -1,5 +1,6 @@
 // Generated for scripts/lib/analysis/report/ReportPage.java by './jbang format'. Do not edit.
 //SOURCES OutageAnalysis.sources.java
+//SOURCES OwnFiles.sources.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
@@ -103,3 +104,4 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/os/ChecksumFile.java

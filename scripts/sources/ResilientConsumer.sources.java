@@ -1,5 +1,5 @@
 // Generated for scripts/ResilientConsumer.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java
@@ -21,13 +21,10 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Jvm.java
-//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/TextFile.java
-//SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventWriter.java
 //SOURCES ../lib/core/events/MemberEvent.java
-//SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/OffsetRanges.java

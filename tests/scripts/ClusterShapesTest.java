@@ -95,7 +95,8 @@ class ClusterShapesTest {
     @Order(2)
     @Test
     void noPartitionNoticesTheDeathOfADedicatedController() throws Exception {
-        Cli.Common common = Connection.of("watch-leaders", TestCluster.quiet(), events::add, List.of(cluster.withAddress()));
+        Cli.Common common =
+                Connection.of("watch-leaders", TestCluster.quiet(), events::add, List.of(cluster.withAddress()));
         LeaderWatch leaders = new LeaderWatch(common, Set.of(TOPIC), false);
         Future<Boolean> watching = background.submit(leaders::watch);
         TestCluster.await(

@@ -231,7 +231,8 @@ class ConsumerPerfTest {
         try {
             TestCluster.Run run = ours(B + "--topic flipped --num-records 1000").exits(13);
             assertTrue(run.err().startsWith("A record is corrupt: "), run.err());
-            TestCluster.Run unchecked = ours(B + "--topic flipped --num-records 1000 --command-property check.crcs=false");
+            TestCluster.Run unchecked =
+                    ours(B + "--topic flipped --num-records 1000 --command-property check.crcs=false");
             assertEquals(0, unchecked.code(), unchecked.toString());
         } finally {
             // A node that recovers this log after a kill couldn't replicate the corrupt batch again.

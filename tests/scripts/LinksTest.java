@@ -198,8 +198,7 @@ class LinksTest {
     void clientsStillReachAnIsolatedNodeAndWatchIsrSeesItLeaveTheIsr() throws Exception {
         String address = "localhost:" + cluster.clientPort(2);
         String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
-        TestCluster.awaitSnapshot(
-                address, Set.of(TOPIC), state -> state.total().inSync() == 3);
+        TestCluster.awaitSnapshot(address, Set.of(TOPIC), state -> state.total().inSync() == 3);
 
         AtomicBoolean isIsolated = new AtomicBoolean();
         TestCluster.awaitSnapshot(address, Set.of(TOPIC), state -> {
@@ -228,8 +227,7 @@ class LinksTest {
     @Tag("nightly")
     @Test
     void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
-        TestCluster.await(
-                "a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
+        TestCluster.await("a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
         String formerController = cluster.run(FindController::run, "--timeout=30s")
                 .exits(Cli.OK)
                 .out()

@@ -24,9 +24,11 @@ class WatchTest {
         try (Admin admin = TestCluster.admin()) {
             if (admin.listTopics().names().get().contains("test_topic")) {
                 TestCluster.deleteTopics(List.of("test_topic"));
-                TestCluster.await("every node to delete the topic", () -> NodeSpec.IDS.stream()
-                        .map(id -> Path.of(TestCluster.DATA, NodeSpec.name(id), "data", "test_topic-0"))
-                        .noneMatch(Files::exists));
+                TestCluster.await(
+                        "every node to delete the topic",
+                        () -> NodeSpec.IDS.stream()
+                                .map(id -> Path.of(TestCluster.DATA, NodeSpec.name(id), "data", "test_topic-0"))
+                                .noneMatch(Files::exists));
             }
         }
     }

@@ -46,7 +46,7 @@ public final class TestScheduler {
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 0,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 1,
-"!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 2,
+            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 2,
             "screen",
             Tags.WINDOWS);
 

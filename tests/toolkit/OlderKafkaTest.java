@@ -191,17 +191,19 @@ class OlderKafkaTest {
         int zooKeeperPort = cluster.controllerPort(1);
         Files.writeString(folder.resolve("classes"), BrokerJars.argument(kafka));
         Files.writeString(
-                folder.resolve("0"), "dataDir=" + folder + "/zookeeper\nclientPort=" + zooKeeperPort + "\nadmin.enableServer=false\n");
+                folder.resolve("0"),
+                "dataDir=" + folder + "/zookeeper\nclientPort=" + zooKeeperPort + "\nadmin.enableServer=false\n");
         for (int id : NodeSpec.IDS) {
-            Files.writeString(folder.resolve("" + id), """
-                broker.id=%d
-                listeners=PLAINTEXT://localhost:%d
-                log.dirs=%s/data%1$d
-                zookeeper.connect=localhost:%4$d
-                zookeeper.session.timeout.ms=6000
-                default.replication.factor=3
-                offsets.topic.num.partitions=3
-                """.formatted(id, cluster.clientPort(id), folder, zooKeeperPort));
+            Files.writeString(
+                    folder.resolve("" + id), """
+                        broker.id=%d
+                        listeners=PLAINTEXT://localhost:%d
+                        log.dirs=%s/data%1$d
+                        zookeeper.connect=localhost:%4$d
+                        zookeeper.session.timeout.ms=6000
+                        default.replication.factor=3
+                        offsets.topic.num.partitions=3
+                        """.formatted(id, cluster.clientPort(id), folder, zooKeeperPort));
         }
         // A session of its own: the command that starts a node ends its children when it is given up.
         Path start =
@@ -224,6 +226,7 @@ class OlderKafkaTest {
                 .map(id -> "localhost:" + cluster.clientPort(id))
                 .collect(Collectors.joining(","));
         // ZooKeeper refuses a broker while the session of its life before goes on.
-        return new Brokers(folder, bootstrap, "kill -KILL $(cat " + folder + "/{id}.pid) && sleep 7", "sh " + start + " {id}");
+        return new Brokers(
+                folder, bootstrap, "kill -KILL $(cat " + folder + "/{id}.pid) && sleep 7", "sh " + start + " {id}");
     }
 }

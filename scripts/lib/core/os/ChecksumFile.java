@@ -87,7 +87,7 @@ public final class ChecksumFile {
     }
 
     private static String sha256(Path file, CarriageReturns carriageReturns) throws IOException {
-        MessageDigest digest = newDigest();
+        MessageDigest digest = newSha256();
         byte[] buffer = new byte[BUFFER_BYTES];
         try (InputStream in = Files.newInputStream(file)) {
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
@@ -98,7 +98,7 @@ public final class ChecksumFile {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    private static MessageDigest newDigest() {
+    public static MessageDigest newSha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

@@ -40,7 +40,8 @@ final class DependencyConnection implements Tap {
 
     private Action onRequest(String bytes, Optional<Call> call) {
         if (held.isPresent()) {
-            call.ifPresent(waiting -> interceptor.onJoined(calls, waiting.label().orElse("")));
+            call.ifPresent(
+                    waiting -> interceptor.onJoined(calls, waiting.label().orElse("")));
             held.get().append(bytes);
             return Action.WITHHOLD;
         }

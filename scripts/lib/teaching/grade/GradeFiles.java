@@ -7,11 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import scripts.lib.core.os.ChecksumFile;
 import scripts.lib.core.os.OwnFiles;
 
 /**
@@ -88,13 +87,7 @@ public final class GradeFiles {
 
     /** Returns the first lines of a report, which identify it and the CSV file that belongs to it. */
     public static String header(String csv) {
-        try {
-            byte[] checksum = MessageDigest.getInstance("SHA-256").digest(csv.getBytes(StandardCharsets.UTF_8));
-            return PAGE_HEADER + "\n<!-- SHA-256 of the CSV file: "
-                    + HexFormat.of().formatHex(checksum) + " -->";
-        } catch (NoSuchAlgorithmException e) {
-            // Every Java implementation is required to support SHA-256.
-            throw new IllegalStateException(e);
-        }
+        byte[] checksum = ChecksumFile.newSha256().digest(csv.getBytes(StandardCharsets.UTF_8));
+        return PAGE_HEADER + "\n<!-- SHA-256 of the CSV file: " + HexFormat.of().formatHex(checksum) + " -->";
     }
 }

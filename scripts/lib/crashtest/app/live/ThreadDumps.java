@@ -1,6 +1,5 @@
 package scripts.lib.crashtest.app.live;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.DumpSignals;

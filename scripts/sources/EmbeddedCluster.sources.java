@@ -1,0 +1,22 @@
+// Generated for scripts/lib/cluster/embedded/EmbeddedCluster.java by './jbang format'. Do not edit.
+//SOURCES LocalCluster.sources.java
+//SOURCES ../lib/cluster/embedded/ClusterEnd.java
+//SOURCES ../lib/cluster/embedded/ClusterOptions.java
+//SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
+//SOURCES ../lib/cluster/embedded/FailedLogs.java
+//SOURCES ../lib/cluster/embedded/NodeEnd.java
+//SOURCES ../lib/cluster/embedded/NodePorts.java
+//SOURCES ../lib/cluster/embedded/NodeSettings.java
+//SOURCES ../lib/cluster/embedded/NodeStart.java
+//SOURCES ../lib/cluster/embedded/QuorumRerouting.java
+//SOURCES ../lib/cluster/embedded/RunData.java
+//SOURCES ../lib/cluster/embedded/StartProgress.java
+//SOURCES ../lib/cluster/embedded/VersionUpgrade.java
+//SOURCES ../lib/cluster/embedded/VoterChange.java
+//SOURCES ../lib/core/cli/Await.java
+//SOURCES ../lib/core/cli/ByteSize.java
+//SOURCES ../lib/core/cli/StatusArea.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
+//SOURCES ../lib/core/os/PortOwner.java

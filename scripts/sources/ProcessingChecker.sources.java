@@ -1,0 +1,20 @@
+// Generated for scripts/lib/checks/processing/ProcessingChecker.java by './jbang format'. Do not edit.
+//SOURCES TopicReader.sources.java
+//SOURCES OwnFiles.sources.java
+//SOURCES ../lib/checks/processing/CommitAdvances.java
+//SOURCES ../lib/checks/processing/GroupLedger.java
+//SOURCES ../lib/checks/processing/LedgerFile.java
+//SOURCES ../lib/checks/processing/LogSweep.java
+//SOURCES ../lib/checks/processing/OutputLog.java
+//SOURCES ../lib/checks/processing/PartitionHistory.java
+//SOURCES ../lib/checks/processing/ProcessedRange.java
+//SOURCES ../lib/checks/processing/ProcessedRanges.java
+//SOURCES ../lib/checks/processing/ProcessingAnomaly.java
+//SOURCES ../lib/checks/processing/ProcessingChecker.java
+//SOURCES ../lib/checks/processing/ProcessingVerdict.java
+//SOURCES ../lib/clients/group/GroupOffsets.java
+//SOURCES ../lib/clients/group/MemberLedger.java
+//SOURCES ../lib/clients/group/ProcessingMode.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
+//SOURCES ../lib/core/cli/TextFile.java
+//SOURCES ../lib/core/events/Event.java

@@ -110,11 +110,10 @@ final class VoterChange {
         }
     }
 
-    private static void end(LocalNode node) throws Exception {
+    static void end(LocalNode node) throws Exception {
         Set<ProcessHandle> processes = LocalNode.processes(List.of(node));
         node.noteFault("kill");
-        processes.forEach(ProcessHandle::destroyForcibly);
-        LocalProcess.awaitEnd(processes);
+        LocalProcess.kill(processes);
         node.delete();
     }
 

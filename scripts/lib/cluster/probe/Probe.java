@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
 
@@ -56,6 +58,7 @@ public class Probe {
     private static final Duration OLD = Duration.ofHours(1);
 
     private static final Duration DELETE_WITHIN = Duration.ofSeconds(12);
+    private static final long RETRY_PAUSE_MS = 200;
 
     private final Cli.Common common;
     private final String topic;
@@ -67,6 +70,7 @@ public class Probe {
     private ProbeMetadata metadata;
     private volatile boolean created;
     private volatile boolean joining;
+    private boolean interrupted;
 
     /**
      * @param topic to produce to; null for a temporary one
@@ -167,8 +171,8 @@ public class Probe {
         String subject = writable ? target : metadata.anyTopic();
         ProbeRecords records = new ProbeRecords(clients, MARK, writable ? metadata.led(target) : List.of());
 
-        List<Future<List<ProbeAnswer>>> later = new ArrayList<>(List.of(creation, askToAlter(subject)));
-        later.add(askForGroup(subject));
+        Future<List<ProbeAnswer>> group = askForGroup(subject);
+        List<Future<List<ProbeAnswer>>> later = new ArrayList<>(List.of(creation, askToAlter(subject), group));
         later.add(askForTransaction(records, target));
         Future<?> cleaning = clients.submit(this::deleteOld);
         List<Future<List<ProbeAnswer>>> asked = new ArrayList<>(writable ? records.ask() : notWritable());
@@ -179,6 +183,8 @@ public class Probe {
         asked.addAll(later);
         List<ProbeAnswer> answers = new ArrayList<>();
         ProbeClients.all(asked).forEach(answers::addAll);
+        // A join that was denied hasn't created a group.
+        joining &= group.get().stream().noneMatch(answer -> answer.failedWith("GroupAuthorization"));
         cleaning.get();
         return answers;
     }
@@ -321,7 +327,7 @@ public class Probe {
 
     /** Closes the clients before deleting their topic: a later metadata request would create it again. */
     private void cleanUp() throws InterruptedException {
-        boolean interrupted = Thread.interrupted();
+        interrupted = Thread.interrupted();
         if (!clients.end()) {
             common.say("One of the probe's Kafka clients didn't close in time.");
         }
@@ -332,10 +338,7 @@ public class Probe {
     }
 
     private void deleteTopic() {
-        ProbeAnswer deleted = clients.timed(
-                "delete",
-                ProbeAnswer.NO_NODE,
-                admin -> validated(admin.deleteTopics(List.of(own)).all()));
+        ProbeAnswer deleted = delete(admin -> admin.deleteTopics(List.of(own)).all());
         if (deleted.failedWith("TopicDeletionDisabled")) {
             common.say("The temporary topic %s remains, because this cluster doesn't allow deleting topics.", own);
         } else if (!deleted.isOk() && !deleted.failedWith("UnknownTopic")) {
@@ -351,22 +354,30 @@ public class Probe {
                     "The temporary group %s may appear once the quorum recovers. A later probe will delete it.", own);
             return;
         }
-        boolean gone = false;
-        while (!gone) {
-            ProbeAnswer deleted = clients.timed(
-                    "delete",
-                    ProbeAnswer.NO_NODE,
-                    admin -> validated(admin.deleteConsumerGroups(List.of(own)).all()));
+
+        while (true) {
+            ProbeAnswer deleted =
+                    delete(admin -> admin.deleteConsumerGroups(List.of(own)).all());
+            if (deleted.isOk() || deleted.failedWith("GroupIdNotFound")) {
+                return;
+            }
             if (deleted.failedWith("GroupNotEmptyException")) { // interrupted, it could not leave
                 RemoveMembersFromConsumerGroupOptions everybody = new RemoveMembersFromConsumerGroupOptions();
-                clients.timed(
-                        "remove",
-                        ProbeAnswer.NO_NODE,
-                        admin -> validated(admin.removeMembersFromConsumerGroup(own, everybody)
-                                .all()));
+                delete(admin ->
+                        admin.removeMembersFromConsumerGroup(own, everybody).all());
             }
-            boolean late = System.nanoTime() - began >= DELETE_WITHIN.toNanos();
-            gone = deleted.isOk() || deleted.failedWith("GroupIdNotFound") || late;
+            if (deleted.failedWith("AuthorizationException") || System.nanoTime() - began >= DELETE_WITHIN.toNanos()) {
+                common.say("Couldn't delete the temporary group %s (%s), so it may remain.", own, deleted.error());
+                return;
+            }
+            Utils.sleep(RETRY_PAUSE_MS);
         }
+    }
+
+    /** Sends a request of the cleanup, and postpones a Ctrl-C until the cleanup has finished. */
+    private ProbeAnswer delete(Function<Admin, KafkaFuture<Void>> request) {
+        ProbeAnswer answer = clients.timed("delete", ProbeAnswer.NO_NODE, admin -> validated(request.apply(admin)));
+        interrupted |= Thread.interrupted() || answer.failedWith("Interrupt");
+        return answer;
     }
 }

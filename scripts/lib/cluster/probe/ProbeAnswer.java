@@ -6,7 +6,7 @@ import scripts.lib.core.events.EventFields;
 /**
  * One question's answer.
  *
- * @param node the broker that was asked, or 0
+ * @param node the broker that was asked, or {@link #NO_NODE}
  */
 public record ProbeAnswer(String question, int node, Result result, long ms, Offsets offsets) {
     /** The check isn't about one broker. Zero can't stand for that, because it is a valid broker ID. */

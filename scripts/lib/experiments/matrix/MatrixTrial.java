@@ -178,7 +178,7 @@ final class MatrixTrial {
         Path ledger = folder.ledgerOf(load.topic + "own");
         try (MatrixUserGroup group = new MatrixUserGroup(load, plan, ledger, folder.output())) {
             MatrixRun run = group.run();
-            if (run.verdict().equals("fail")) keep(ledger, "fail", List.of());
+            if (run.verdict().equals("fail")) keep(ledger, "fail", group.findings);
             return run;
         } finally {
             Files.deleteIfExists(ledger);

@@ -26,6 +26,9 @@ import scripts.lib.experiments.workload.UserGroup;
  * processes, so it checks the committed offsets instead.
  */
 final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
+    /** The events that the check of the ledger emitted. */
+    final List<Map<String, Object>> findings = new ArrayList<>();
+
     private final MatrixCluster cluster;
     private final MatrixLoad load;
     private final MatrixRun.Plan plan;
@@ -75,7 +78,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         long lag = isCaughtUp ? 0 : group.lag();
         Duration longestStall = group.stop();
 
-        List<Verdict<?>> verdicts = group.check(cluster.connection("check-delivery", event -> {}), PowerLoss.HARMLESS);
+        List<Verdict<?>> verdicts = checkLedger();
         for (Verdict<?> verdict : verdicts) {
             verdict.requireNotInterrupted();
         }
@@ -84,6 +87,10 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         measures.put(Measure.LONGEST_STALL, longestStall.toMillis());
         measures.put(Measure.BEHIND, lag);
         return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp), report);
+    }
+
+    List<Verdict<?>> checkLedger() throws Exception {
+        return group.check(cluster.connection("check-delivery", findings::add), PowerLoss.HARMLESS);
     }
 
     private static Map<Measure, Long> measures(ConsumerVerdict verdict) {

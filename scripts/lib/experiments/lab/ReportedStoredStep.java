@@ -11,13 +11,14 @@ import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * Checks that the log contains every record that the user's producer reported as stored. The step is skipped unless
- * {@code --stored} is set.
+ * {@code --stored} is set and the delivery check has finished.
  */
 public final class ReportedStoredStep {
     private final StoredOptions options;
@@ -35,11 +36,11 @@ public final class ReportedStoredStep {
 
     /** Checks the topics that the delivery check found, and stores the result in {@code verdict}. */
     void check(Cli.Common common, LabFolder directory, LabVerdict verdict) throws Exception {
-        if (options.stored == null) {
+        if (options.stored == null || verdict.delivery == null) {
             return;
         }
 
-        String arguments = "producer.log --stored '" + options.stored + "'";
+        String arguments = "producer.log --stored " + Invocation.quote(options.stored.pattern());
         journal.begin(journal.text("word.title"), "check-delivery " + arguments);
         journal.ask("word.question");
 

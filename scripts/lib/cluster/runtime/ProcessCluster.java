@@ -39,6 +39,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.util.Secrets;
 
 /** JVMs on this machine: three, or what 'cluster up' made. */
 public class ProcessCluster extends ExperimentCluster {
@@ -77,7 +78,7 @@ public class ProcessCluster extends ExperimentCluster {
         if (batchesReplication) {
             command.add("--batch-replication");
         }
-        command.addAll(brokerProperties.toArguments());
+        brokerProperties.toArguments().forEach(argument -> command.add(Invocation.quote(Secrets.mask(argument))));
         return String.join(" ", command) + (hasLinks ? " --links" : "") + " --timeouts " + settings.timeoutsName();
     }
 

@@ -18,6 +18,7 @@ import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
@@ -276,7 +277,7 @@ public final class LabOptions {
         StringBuilder command = new StringBuilder("lab");
         for (OptionSpec option : commandLine.matchedOptions()) {
             if (COPIED_OPTIONS.contains(option.longestName())) {
-                String value = shellQuote(Secrets.mask(option.stringValues().get(0)));
+                String value = Invocation.quote(Secrets.mask(option.stringValues().get(0)));
                 command.append(' ').append(option.longestName()).append(' ').append(value);
             }
         }
@@ -289,11 +290,11 @@ public final class LabOptions {
         }
         settings.brokerProperties
                 .toArguments()
-                .forEach(argument -> command.append(' ').append(shellQuote(Secrets.mask(argument))));
+                .forEach(argument -> command.append(' ').append(Invocation.quote(Secrets.mask(argument))));
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {
-            command.append(" --scenario ").append(scenario.name);
+            command.append(" --scenario ").append(Invocation.quote(scenario.name));
         }
         if (runtime != KillNode.RuntimeKind.EMBEDDED) {
             command.append(" --runtime ").append(runtime.name().toLowerCase(Locale.ROOT));
@@ -306,10 +307,5 @@ public final class LabOptions {
             command.append(" --lang ").append(language);
         }
         return command.toString();
-    }
-
-    private static String shellQuote(String text) {
-        boolean isSafe = text.matches("[A-Za-z0-9_./:,@=+-]+");
-        return isSafe ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

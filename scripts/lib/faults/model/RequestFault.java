@@ -3,6 +3,7 @@ package scripts.lib.faults.model;
 import java.util.List;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
@@ -62,7 +63,7 @@ public final class RequestFault extends Fault {
 
     @Override
     public String command(FaultTexts texts, Fault.Request request) {
-        return "witness --fault '" + request.text() + "'";
+        return "witness --fault " + Invocation.quote(request.text());
     }
 
     @Override

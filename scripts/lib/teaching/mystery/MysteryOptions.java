@@ -7,6 +7,7 @@ import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Invocation;
 
 /** The {@code lab} options that run a mystery instead of a scenario. */
 public final class MysteryOptions {
@@ -94,7 +95,7 @@ public final class MysteryOptions {
     /** Returns the shell arguments that reproduce this mystery, with a leading space. */
     public String reproductionArguments() {
         String levelOption = level == null ? "" : " --level " + level;
-        String studentOption = student == null ? "" : " --student '" + student.replace("'", "'\\''") + "'";
+        String studentOption = student == null ? "" : " --student " + Invocation.quote(student);
         return " --mystery --seed " + seed + levelOption + studentOption;
     }
 }

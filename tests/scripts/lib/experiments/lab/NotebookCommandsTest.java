@@ -1,0 +1,54 @@
+package scripts.lib.experiments.lab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import scripts.KillNode;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.RequestFault;
+
+/** A reader must be able to paste the notebook's commands into a shell. */
+class NotebookCommandsTest {
+    @Test
+    void aScenarioFileIsQuoted() {
+        LabOptions options = new LabOptions();
+        options.runtime = KillNode.RuntimeKind.EMBEDDED;
+        options.records = 10;
+        var noArguments = new CommandLine(CommandLine.Model.CommandSpec.create()).parseArgs();
+
+        assertEquals(
+                "lab --scenario 'my faults.txt' --records 10",
+                options.command(noArguments, LabScenario.of("my faults.txt", List.of()), "", "en"));
+    }
+
+    @Test
+    void aWireFaultWithAnApostropheIsQuoted() {
+        var request = Fault.Request.of(RequestFault.DROP, null).withText("drop produce client ann's");
+
+        assertEquals("witness --fault 'drop produce client ann'\\''s'", RequestFault.DROP.command(null, request));
+    }
+
+    @Test
+    void brokerPropertiesAreQuotedAndMasked(@TempDir Path directory) {
+        var settings = new ExperimentCluster.Settings(
+                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
+        ProcessCluster cluster = new ProcessCluster(settings, Set.of(), new Cli.Common(), LabRun.messages("en"));
+        cluster.brokerProperties.values.put("super.users", "User:a;User:b");
+        cluster.brokerProperties.values.put("ssl.key.password", "opensesame");
+
+        assertFalse(cluster.command().contains("opensesame"), cluster.command());
+        assertTrue(cluster.command().contains("super.users=User:a;User:b' "), cluster.command());
+    }
+}

@@ -133,14 +133,14 @@ class ConsumerPerf implements Callable<Integer> {
         @Option(
                 names = "--fetch-size",
                 paramLabel = "BYTES",
-                converter = ByteSize.class,
+                converter = ByteSize.IntConverter.class,
                 description = "Fetch at most this many bytes per partition in each request (default: 1048576).")
         Integer fetchSize;
 
         @Option(
                 names = "--socket-buffer-size",
                 paramLabel = "BYTES",
-                converter = ByteSize.class,
+                converter = ByteSize.IntConverter.class,
                 description = "Set the size of the TCP receive buffer (default: 2097152).")
         Integer socketBufferSize;
 

@@ -1228,7 +1228,6 @@ public class ResilientProducer implements Callable<Integer> {
         private CompletableFuture<?> stallNotice = stallCause;
         private volatile Exception lastError;
         private volatile long lastAckNanos;
-        private volatile long acknowledgedCount;
         private Reading start;
         private Reading printed;
 
@@ -1308,15 +1307,13 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public boolean onProgress(long acknowledged) {
-            acknowledgedCount = acknowledged;
             if (printed.ageSeconds() >= 1) {
-                printTotal();
+                printTotal(acknowledged);
             }
             return super.onProgress(acknowledged) && !output.out.checkError();
         }
 
-        private void printTotal() {
-            long total = acknowledgedCount;
+        private void printTotal(long total) {
             if (!printsEachRecord && total > printed.acknowledged) {
                 long perSecond = Math.round((total - printed.acknowledged) / printed.ageSeconds());
                 output.print("Sent: " + total + " (" + perSecond + " a second)");
@@ -1326,7 +1323,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Prints the summary, and fails if every send has failed. */
         void conclude(Summary summary) {
-            printTotal();
+            printTotal(summary.acknowledged);
             flushStallNotice();
 
             boolean hasResent = summary.sent() > summary.messages;

@@ -13,13 +13,15 @@ public interface TrafficObserver {
      */
     ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body);
 
-    void onConnect();
+    default void onConnect() {}
 
     /** Is called for a request that the proxy forwards without understanding it. */
-    void onUnparsable(Client client, short apiId, short version);
+    default void onUnparsable(Client client, short apiId, short version) {}
 
     /** Returns the most likely reason why clients have neither written nor committed anything at this address. */
-    String explainInactivity(String proxyAddress);
+    default String explainInactivity(String proxyAddress) {
+        return "";
+    }
 
     default void onProxyClosing() {}
 

@@ -92,17 +92,11 @@ public final class Invocation {
             return file;
         }
 
-        Optional<Path> launcher = findLauncher();
-        if (launcher.isPresent()) {
-            return quote(launcher.get().resolveSibling(file).toString());
+        Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
+        if (launcher.isAbsolute()) {
+            return quote(launcher.resolveSibling(file).toString());
         }
         return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
-    }
-
-    private static Optional<Path> findLauncher() {
-        return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
-                .map(Path::of)
-                .filter(Path::isAbsolute);
     }
 
     private static boolean isInClone() {

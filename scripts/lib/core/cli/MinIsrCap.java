@@ -5,7 +5,6 @@ package scripts.lib.core.cli;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
@@ -26,7 +25,7 @@ public enum MinIsrCap {
             var features = admin.describeFeatures(options).featureMetadata().get();
             SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
             if (versions == null) {
-                return fromSettings(admin, brokerId, timeoutMs);
+                return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
             }
             return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
         } catch (ExecutionException e) {
@@ -34,17 +33,11 @@ public enum MinIsrCap {
         }
     }
 
-    private static MinIsrCap fromSettings(Admin admin, int brokerId, int timeoutMs)
-            throws ExecutionException, InterruptedException {
-        var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
-        var options = new DescribeConfigsOptions().timeoutMs(timeoutMs);
-        Config settings =
-                admin.describeConfigs(List.of(broker), options).all().get().get(broker);
-
-        if (settings.entries().isEmpty()) {
+    private static MinIsrCap fromSettings(Map<String, String> settings) {
+        if (settings.isEmpty()) {
             return UNKNOWN;
         }
-        return settings.get(SETTING_SINCE_3_7) == null ? UNCAPPED : CAPPED;
+        return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
     }
 
     /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */

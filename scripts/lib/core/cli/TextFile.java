@@ -16,11 +16,9 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.io.RandomAccessFile;
-import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetEncoder;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,14 +193,12 @@ public final class TextFile {
     /** Encodes the characters from a reader as UTF-8. */
     private static final class Utf8EncodingStream extends InputStream {
         private static final int BUFFER_CHARS = 1 << 13;
-        private static final int MAX_BYTES_PER_CHAR = 3;
 
-        private final Reader reader;
-        private final CharsetEncoder encoder = UTF_8.newEncoder();
-        private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS).flip();
+        private final InputStreamReader reader;
+        private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS);
         private ByteBuffer bytes = ByteBuffer.allocate(0);
 
-        Utf8EncodingStream(Reader reader) {
+        Utf8EncodingStream(InputStreamReader reader) {
             this.reader = reader;
         }
 
@@ -230,21 +226,11 @@ public final class TextFile {
         /** Encodes more characters if no bytes are buffered. Returns false at the end of the input. */
         private boolean fillIfEmpty() throws IOException {
             while (!bytes.hasRemaining()) {
-                chars.compact();
-                boolean isEndOfInput = reader.read(chars) < 0;
-                chars.flip();
-                if (isEndOfInput && !chars.hasRemaining()) {
+                if (reader.read(chars.clear()) < 0) {
                     return false;
                 }
-
-                bytes = ByteBuffer.allocate(MAX_BYTES_PER_CHAR * chars.remaining());
-                encoder.encode(chars, bytes, isEndOfInput);
-                bytes.flip();
-
-                if (isEndOfInput) {
-                    // Discard an incomplete surrogate pair at the end of the input.
-                    chars.position(chars.limit());
-                }
+                // The reader's decoder never splits a surrogate pair, so each chunk can be encoded separately.
+                bytes = UTF_8.encode(chars.flip());
             }
             return true;
         }

@@ -9,11 +9,8 @@ public record Spread(double median, double min, double max, int count) {
     public static Optional<Spread> of(DoubleStream values) {
         double[] sorted = values.sorted().toArray();
         if (sorted.length == 0) return Optional.empty();
-        return Optional.of(new Spread(median(sorted), sorted[0], sorted[sorted.length - 1], sorted.length));
-    }
-
-    /** Returns the median of sorted values: of an even number of them the mean of the two in the middle. */
-    static double median(double... sorted) {
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        // With an even number of values, the median is the mean of the two in the middle.
+        double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Optional.of(new Spread(median, sorted[0], sorted[sorted.length - 1], sorted.length));
     }
 }

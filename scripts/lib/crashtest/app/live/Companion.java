@@ -161,21 +161,6 @@ final class Companion implements TrafficObserver {
         return null;
     }
 
-    @Override
-    public void onConnect() {
-        // A companion's traffic isn't checked.
-    }
-
-    @Override
-    public void onUnparsable(Client client, short apiId, short version) {
-        // The proxy forwards the request anyway.
-    }
-
-    @Override
-    public String explainInactivity(String proxyAddress) {
-        return "";
-    }
-
     /** SIGTERM comes first, so that a command such as "docker compose up" can stop what it has started. */
     void close(Secrets secrets) throws IOException, InterruptedException {
         try {

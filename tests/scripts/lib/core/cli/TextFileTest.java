@@ -61,6 +61,16 @@ class TextFileTest {
         }
     }
 
+    @Test
+    void keepsSurrogatePairsThatCrossTheEndOfABuffer() throws Exception {
+        String text = "x" + "\ud83d\ude00".repeat(20_000);
+        Path file = Files.writeString(directory.resolve("text"), text, Charset.forName("UTF-16"));
+
+        try (InputStream in = TextFile.open(file.toFile())) {
+            assertEquals(text, new String(in.readAllBytes(), UTF_8));
+        }
+    }
+
     /** Without a cache, a second reader would find a pipe such as {@code <(zcat ledger.jsonl.gz)} empty. */
     @Test
     void readsPipeMoreThanOnce() throws Exception {

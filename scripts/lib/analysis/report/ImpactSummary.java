@@ -5,16 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Summarizes how long a run's faults stalled producers and consumers, in one sentence for each. */
-final class ImpactSummary {
+record ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
     private static final double MIN_STALL_SECONDS = 1;
 
-    private final List<Incident> incidents;
-    private final ReportTranslator translator;
 
-    ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
-        this.incidents = incidents;
-        this.translator = translator;
-    }
 
     /** Returns an empty list if the run had no faults, or if their impact is unknown. */
     List<String> sentences() {

@@ -5,15 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Describes the results of a scenario's expectations, and the absence of a known failure. */
-final class ScenarioResults {
-    private final RunModel run;
-    private final ReportTranslator translator;
-
-    ScenarioResults(RunModel run, ReportTranslator translator) {
-        this.run = run;
-        this.translator = translator;
-    }
-
+record ScenarioResults(RunModel run, ReportTranslator translator) {
     /** Returns a line for each expectation, starting with the unmet ones. */
     List<StatusLine> statusLines() {
         return run.expectations.entrySet().stream()

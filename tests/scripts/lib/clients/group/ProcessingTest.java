@@ -42,7 +42,6 @@ class ProcessingTest {
 
     private final String name = "planted-" + ++groups;
     private final File ledger = TestCluster.HOME.resolve(name + ".jsonl").toFile();
-    private ProcessingMode mode;
     private String output;
     private int maxPollIntervalMs = 300_000;
 
@@ -71,7 +70,6 @@ class ProcessingTest {
     private static final class Crash extends RuntimeException {}
 
     private void begin(ProcessingMode mode) throws Exception {
-        this.mode = mode;
         EventFields head = new EventFields()
                 .with("processing", 1)
                 .with("group", name)

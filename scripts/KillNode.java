@@ -1780,10 +1780,8 @@ public class KillNode implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
+            var acceptable = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
+            for (Endpoint.State state : acceptable.toList()) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }
@@ -2568,17 +2566,11 @@ public class KillNode implements Callable<Integer> {
                 return file;
             }
 
-            Optional<Path> launcher = findLauncher();
-            if (launcher.isPresent()) {
-                return quote(launcher.get().resolveSibling(file).toString());
+            Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
+            if (launcher.isAbsolute()) {
+                return quote(launcher.resolveSibling(file).toString());
             }
             return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
-        }
-
-        private static Optional<Path> findLauncher() {
-            return Optional.ofNullable(System.getenv("KRAFT_LAB_LAUNCHER"))
-                    .map(Path::of)
-                    .filter(Path::isAbsolute);
         }
 
         private static boolean isInClone() {
@@ -2667,7 +2659,7 @@ public class KillNode implements Callable<Integer> {
                 var features = admin.describeFeatures(options).featureMetadata().get();
                 SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
                 if (versions == null) {
-                    return fromSettings(admin, brokerId, timeoutMs);
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
                 }
                 return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
             } catch (ExecutionException e) {
@@ -2675,17 +2667,11 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        private static MinIsrCap fromSettings(Admin admin, int brokerId, int timeoutMs)
-                throws ExecutionException, InterruptedException {
-            var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
-            var options = new DescribeConfigsOptions().timeoutMs(timeoutMs);
-            Config settings =
-                    admin.describeConfigs(List.of(broker), options).all().get().get(broker);
-
-            if (settings.entries().isEmpty()) {
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
                 return UNKNOWN;
             }
-            return settings.get(SETTING_SINCE_3_7) == null ? UNCAPPED : CAPPED;
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
         }
 
         /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */

@@ -2335,17 +2335,10 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /** Parses options that specify a size in bytes. As a size, 16k means 16,384; as a count, it means 16,000. */
-    public static final class ByteSize implements ITypeConverter<Integer> {
+    public static final class ByteSize {
         private static final Pattern SIZE = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE);
-
-        @Override
-        public Integer convert(String text) {
-            long bytes = parseBytes(text);
-            if (bytes > Integer.MAX_VALUE) {
-                throw new TypeConversionException("'" + text + "' is too large");
-            }
-            return (int) bytes;
-        }
+        private static final Map<String, Integer> BYTES_PER_UNIT =
+                Map.of("", 1, "K", 1 << 10, "M", 1 << 20, "G", 1 << 30);
 
         /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
         public static long parseBytes(String text) {
@@ -2354,20 +2347,12 @@ public class PerfTest implements Callable<Integer> {
                 throw invalidSize(text);
             }
 
+            int bytesPerUnit = BYTES_PER_UNIT.get(size.group(2).toUpperCase(Locale.ROOT));
             try {
-                return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit(size.group(2)));
+                return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit);
             } catch (ArithmeticException | TypeConversionException e) {
                 throw invalidSize(text);
             }
-        }
-
-        private static long bytesPerUnit(String unit) {
-            return switch (unit.toUpperCase(Locale.ROOT)) {
-                case "K" -> 1L << 10;
-                case "M" -> 1L << 20;
-                case "G" -> 1L << 30;
-                default -> 1;
-            };
         }
 
         private static TypeConversionException invalidSize(String text) {
@@ -2490,10 +2475,8 @@ public class PerfTest implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
+            var acceptable = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
+            for (Endpoint.State state : acceptable.toList()) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }

@@ -15,8 +15,6 @@ public record OutageSummary(OutageFindings findings, int width) {
     private static final double MS_PER_SECOND = 1e3;
     private static final String INDENT = "  ";
 
-
-
     public String text() {
         OutageChart chart = new OutageChart(MESSAGES, width, writeBars(), consumerBars());
         List<List<String>> paragraphs = new ArrayList<>(List.of(chart.writeLines(), chart.consumerLines()));

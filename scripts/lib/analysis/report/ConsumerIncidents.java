@@ -16,8 +16,6 @@ record ConsumerIncidents(RunModel run, RunProgress progress, ReportTranslator tr
 
     private static final long NO_NEXT_FAULT = Long.MAX_VALUE;
 
-
-
     /** Returns one incident for each batch of simultaneous faults, numbered consecutively from {@code firstNumber}. */
     List<Incident> build(int firstNumber) {
         List<List<Fault>> batches = batchSimultaneous(run.consumers.faults());

@@ -28,8 +28,6 @@ record ConsumerResults(Verdicts verdicts, ReportTranslator translator) {
             ProcessingAnomaly.OUT_OF_ORDER,
             ProcessingAnomaly.LOST_SINCE);
 
-
-
     /**
      * Returns a sentence for each type of check that failed.
      *

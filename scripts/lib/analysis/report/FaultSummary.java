@@ -14,8 +14,6 @@ record FaultSummary(RunModel run, ReportTranslator translator) {
     /** Faults that follow within this time count toward the state after the first fault. */
     private static final long SIMULTANEOUS_US = 1_000_000;
 
-
-
     /**
      * Describes the cluster's state during a fault's longest stall, for example "when 1 of 3 nodes was down". If other
      * faults overlapped with the stall, it names every node that was affected.

@@ -8,8 +8,6 @@ import java.util.List;
 record ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
     private static final double MIN_STALL_SECONDS = 1;
 
-
-
     /** Returns an empty list if the run had no faults, or if their impact is unknown. */
     List<String> sentences() {
         List<Incident> stalls = incidents.stream()

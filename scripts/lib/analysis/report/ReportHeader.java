@@ -11,8 +11,6 @@ import java.util.Map;
 record ReportHeader(List<RunSummary> runs, ReportTranslator translator) {
     private static final String SEPARATOR = " \u00b7 ";
 
-
-
     String html() {
         List<Html> sections = new ArrayList<>();
         for (int i = 0; i < runs.size(); i++) {

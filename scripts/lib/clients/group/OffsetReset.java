@@ -29,8 +29,6 @@ public record OffsetReset(Admin admin, String topic) {
 
     private static final long POLL_INTERVAL_MS = 100;
 
-
-
     /** @param leaveTimeout how long to wait for the group's existing members to leave */
     OffsetReset(Admin admin, String topic, Duration leaveTimeout) {
         this.admin = admin;

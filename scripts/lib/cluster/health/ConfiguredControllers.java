@@ -16,8 +16,6 @@ record ConfiguredControllers(Admin admin, HealthConnection connection) {
     private static final String BOOTSTRAP_SERVERS_CONFIG = "controller.quorum.bootstrap.servers";
     private static final int ATTEMPTS = 2;
 
-
-
     /** Describes the lost quorum and its unresponsive controllers. The result is empty if no addresses are known. */
     Optional<String> describeLoss() throws InterruptedException {
         List<Node> controllers = fetchAddresses().map(Endpoint::parse).orElse(List.of());

@@ -277,7 +277,8 @@ public final class LabOptions {
         StringBuilder command = new StringBuilder("lab");
         for (OptionSpec option : commandLine.matchedOptions()) {
             if (COPIED_OPTIONS.contains(option.longestName())) {
-                String value = Invocation.quote(Secrets.mask(option.stringValues().get(0)));
+                String value =
+                        Invocation.quote(Secrets.mask(option.stringValues().get(0)));
                 command.append(' ').append(option.longestName()).append(' ').append(value);
             }
         }

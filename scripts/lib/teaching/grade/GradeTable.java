@@ -13,8 +13,6 @@ import scripts.lib.core.cli.TextTable;
 public record GradeTable(Grades grades, Messages messages) {
     private static final String EMPTY_CELL = "-";
 
-
-
     public String format() {
         String details = grades.entries.stream()
                 .flatMap(entry -> details(entry).stream())

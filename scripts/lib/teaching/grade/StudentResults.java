@@ -21,8 +21,6 @@ public record StudentResults(Grades grades, Messages messages) {
     /** These remarks show that a run's numbers were changed. */
     private static final Set<String> FIGURE_REMARKS = Set.of("counts", "lost", "read", "sum", "ledger-count", "ack");
 
-
-
     /** Returns the summary and the table, wrapped to the width of the terminal. */
     public String format(int width) {
         List<List<String>> rows = new ArrayList<>();

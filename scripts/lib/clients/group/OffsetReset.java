@@ -23,11 +23,19 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
  * Moves a consumer group's offsets to the end of a topic. The group then reads only new records, regardless of the
  * offsets that an earlier group with the same name committed.
  */
-public record OffsetReset(Admin admin, String topic) {
+public final class OffsetReset {
     /** A killed member of the built-in group stays in the group until its session expires after 10 seconds. */
     private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(12);
 
     private static final long POLL_INTERVAL_MS = 100;
+
+    private final Admin admin;
+    private final String topic;
+    private final Duration leaveTimeout;
+
+    public OffsetReset(Admin admin, String topic) {
+        this(admin, topic, DEFAULT_LEAVE_TIMEOUT);
+    }
 
     /** @param leaveTimeout how long to wait for the group's existing members to leave */
     OffsetReset(Admin admin, String topic, Duration leaveTimeout) {

@@ -43,6 +43,23 @@ class EndingsTest {
     }
 
     @Test
+    void outputThatIsGoneCountsAgainstThePowerCutAndNotAgainstOtherFaults() {
+        PlantedHistory history = new PlantedHistory(Compare.IDS, "out").periods(1, "a");
+        for (String kind : List.of("kill", "power-off", "pause")) {
+            history.add(new Entry.PeriodStart(kind, Instant.EPOCH))
+                    .add(new Entry.Fault(kind, kind, kind, Entry.FaultTarget.CLUSTER, 1))
+                    .add(new Entry.Injected(Instant.EPOCH))
+                    .drain();
+        }
+
+        List<Event> rows = history.add(new Entry.Reread(Map.of())).judge().objects("faults");
+
+        assertEquals(
+                List.of(0L, 0L, 1L, 0L),
+                rows.stream().map(row -> row.whole("lost")).toList());
+    }
+
+    @Test
     void aReferenceRunLeavesOutOnlyTheRequestsWithoutAnEffect() {
         PlantedHistory planted = new PlantedHistory(Compare.RECORDS, "out")
                 .overHttp()

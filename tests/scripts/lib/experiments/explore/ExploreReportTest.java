@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -23,13 +26,14 @@ import support.TestCluster;
 
 class ExploreReportTest {
     private final StringWriter out = new StringWriter();
+    private final JUnitReport junit = new JUnitReport();
 
     private ExploreReport newReport(String version) throws Exception {
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
         common.out = new PrintWriter(out, true);
         var texts =
                 new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass", "explore.seed");
-        return new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
+        return new ExploreReport(common, Messages.of("en", "explore-messages"), texts, junit, 1, version);
     }
 
     @ParameterizedTest
@@ -71,5 +75,20 @@ class ExploreReportTest {
         report.finish(Path.of("run"), false);
 
         assertTrue(out.toString().contains("Faults covered: kill (2), pause (1)."), out.toString());
+    }
+
+    @Test
+    void theJUnitFileContainsTheEvidenceOfAFailure(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("junit.xml");
+        CommandLine.populateCommand(junit, "--junit", file.toString());
+        List<String> evidence = List.of("First lost records: 7");
+        var failure =
+                new TrialResult("fail", Cli.ANOMALY, "", evidence, 10, 1, Set.of(), Set.of(), true, Duration.ZERO);
+        ExploreReport report = newReport(null);
+
+        report.addSchedule(new Schedule(List.of()), failure, directory, Duration.ZERO);
+        report.finish(directory, false);
+
+        assertTrue(Files.readString(file).contains("First lost records: 7"), Files.readString(file));
     }
 }

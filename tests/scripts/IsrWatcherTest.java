@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +56,30 @@ class IsrWatcherTest {
 
         assertEquals(List.of(9, 6), List.of(counts.get(0), counts.get(counts.size() - 1)));
         assertEquals(new WatchIsr.ReplicaCounts(3, 3, 3, 6, 9), last.total());
+    }
+
+    /** An isolated broker keeps serving its old metadata. Snapshots share their topics until a response is used. */
+    @Test
+    void ignoresABrokerUntilItHasCaughtUpWithTheQuorum() throws Exception {
+        brokers.isMetadataAdvancing = true;
+        brokers.quorumHighWatermark = 1_000_000;
+        Set<Object> staleResponses = Collections.newSetFromMap(new IdentityHashMap<>());
+        AtomicInteger stalePollsLeft = new AtomicInteger(30);
+
+        watcher.await(
+                now -> {
+                    if (stalePollsLeft.getAndDecrement() > 0) {
+                        staleResponses.add(now.topics());
+                        return false;
+                    }
+                    brokers.quorumHighWatermark = 0;
+                    return true;
+                },
+                TestCluster.PATIENCE,
+                new WatchIsr.Listener() {});
+
+        // One response may precede the quorum's, and another may already be on its way.
+        assertTrue(staleResponses.size() <= 2, staleResponses.size() + " stale responses were used");
     }
 
     @Test

@@ -86,6 +86,17 @@ class CrashTestSurroundingsTest {
 
     @Test
     @Tag("nightly")
+    void aReferenceRunGetsOnlyTheRequestsThatTookEffect() throws Exception {
+        List<String> options = List.of("--compare", "records", "--output-delay", "2s");
+
+        CrashTestOutcome run =
+                request("crash app with writes held for 1s", options, "plain").exits(Cli.OK);
+
+        assertTrue(run.verdict().object("requests").orElseThrow().whole("unanswered") > 0, run.text());
+    }
+
+    @Test
+    @Tag("nightly")
     void aJoinThatCommitsOneTopicEarlyLosesRecords() throws Exception {
         List<String> options = List.of(
                 "--input", "in", "--input", "prices", "--output", "out", "--max-stall", "3m", "--output-delay", "2s");

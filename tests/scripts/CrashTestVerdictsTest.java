@@ -114,6 +114,15 @@ class CrashTestVerdictsTest {
         assertTrue(run.report().contains("&lt;v") && !run.report().contains("<v"));
     }
 
+    /** This is the only run in which records vanish between the first and the second read of the output. */
+    @Test
+    void aPowerCutIsBlamedOnKafka() throws Exception {
+        CrashTestOutcome run = run("power-off all;start all;await caught-up", topicAnd("--output-delay 2s"), "plain")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.text().contains("and later lost it"), run.text());
+    }
+
     @Test
     void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
         CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.ANOMALY);

@@ -234,17 +234,17 @@ class FailoverMatrixTest {
         }
     }
 
-    /** The matrix starts nodes with links for this fault. */
+    /** Only the second fault needs links, so the matrix must replace its cluster between the two. */
     @Tag("nightly")
     @Test
     @Order(4)
     void aLeaderIsCutOffWithoutDocker() throws Exception {
-        String cut = "--fault disconnect-leader --rate 500 --json --data-dir "
+        String cut = "--fault stop-leader,disconnect-leader --rate 500 --json --data-dir "
                 + TestCluster.HOME.resolve("owned/cluster") + " --out " + folder.resolve("off");
         TestCluster.Run run = TestCluster.run(FailoverMatrix::run, cut.split(" "));
         assertEquals(0, run.code(), run.toString());
         assertEquals(
-                List.of("disconnect-leader pass"),
+                List.of("stop-leader pass", "disconnect-leader pass"),
                 TestCluster.ofType(run.events(), "matrix-run").stream()
                         .map(cell -> cell.get("fault") + " " + cell.get("verdict"))
                         .toList());

@@ -153,7 +153,7 @@ public class TestCluster {
 
     public static List<Integer> ports() {
         return NodeSpec.IDS.stream()
-                .flatMap(id -> Stream.of(NodeSpec.clientPort(id), NodeSpec.controllerPort(id)))
+                .flatMap(id -> Stream.of(NodeSpec.clientPort(id), NodeSpec.clientPort(id) + 1))
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
+import scripts.lib.core.cli.ClusterNodes;
 
 /**
  * The dashboard's figures and its table of topics. A null value is shown as unknown.
@@ -41,7 +42,7 @@ public record ClusterOverview(
         // Before Kafka 4.0, a fenced broker appears only in the lists of replicas.
         Set<Integer> brokers = new HashSet<>(seen.nodes().keySet());
         brokers.removeAll(seen.controllers());
-        seen.partitions().forEach(partition -> brokers.addAll(ids(partition.replicas())));
+        seen.partitions().forEach(partition -> brokers.addAll(ClusterNodes.ids(partition.replicas())));
 
         // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
         long online = seen.brokers().stream().filter(id -> responds(seen, id)).count();
@@ -85,8 +86,8 @@ public record ClusterOverview(
                 rows.add(new Partition(
                         key.partition(),
                         leaderOf(partition),
-                        ids(partition.replicas()),
-                        ids(partition.isr()),
+                        ClusterNodes.ids(partition.replicas()),
+                        ClusterNodes.ids(partition.isr()),
                         known.records().get(key),
                         known.bytes().get(key)));
             }
@@ -107,9 +108,5 @@ public record ClusterOverview(
     private static Integer leaderOf(TopicPartitionInfo partition) {
         Node leader = partition.leader();
         return leader == null || leader.isEmpty() ? null : leader.id();
-    }
-
-    static List<Integer> ids(List<Node> nodes) {
-        return nodes.stream().map(Node::id).toList();
     }
 }

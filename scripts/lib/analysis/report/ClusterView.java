@@ -18,6 +18,7 @@ import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
 
@@ -66,8 +67,8 @@ public final class ClusterView {
                 int leader =
                         partition.leader() == null ? -1 : partition.leader().id();
                 if (!Objects.equals(leaders.put(topic + "-" + id, leader), leader)) {
-                    List<Integer> isr = ClusterOverview.ids(partition.isr());
-                    List<Integer> replicas = ClusterOverview.ids(partition.replicas());
+                    List<Integer> isr = ClusterNodes.ids(partition.isr());
+                    List<Integer> replicas = ClusterNodes.ids(partition.replicas());
                     changes.add(Cli.newEvent(
                             "dashboard", new LeaderEvent(topic, id, leader, LeaderEvent.UNKNOWN_EPOCH, isr, replicas)));
                 }

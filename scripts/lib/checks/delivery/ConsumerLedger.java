@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import scripts.lib.core.events.EventReader;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
@@ -222,7 +223,7 @@ final class ConsumerLedger {
                 if (line.text().startsWith(PRODUCER_LINE_PREFIX)) {
                     continue;
                 }
-                Map<String, Object> fields = LedgerReader.parse(line.text());
+                Map<String, Object> fields = EventReader.fieldsOf(line.text());
                 if (!LedgerReader.isOfConsumers(fields)) {
                     hasProducers |= fields.containsKey("producer");
                     continue;

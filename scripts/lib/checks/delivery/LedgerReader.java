@@ -2,7 +2,6 @@ package scripts.lib.checks.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,6 +16,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.EventReader;
 
 /**
  * Reads the ledgers of the producers that share a file, in the form that docs/reference/file-formats.md describes. A
@@ -102,22 +102,13 @@ public final class LedgerReader {
             Line first = new Line(in);
             String text = "";
             while (text.isBlank() && first.next()) text = first.text();
-            return parse(text);
+            return EventReader.fieldsOf(text);
         }
     }
 
     /** Returns what the head of a file's first producer says. */
     static ProducerLedger headOf(File file) throws IOException {
         return new LedgerReader(file.toString()).head(firstLine(file));
-    }
-
-    /** Returns the fields of a line of JSON; none if it is damaged. */
-    static Map<String, Object> parse(String line) {
-        try {
-            return JSON.std.mapFrom(line);
-        } catch (IOException damaged) {
-            return Map.of();
-        }
     }
 
     /** Returns a number; -1 if there is none of this name. */
@@ -148,7 +139,7 @@ public final class LedgerReader {
                 isBegun = true;
             } else {
                 String text = line.text();
-                if (!text.isBlank()) entry(parse(text));
+                if (!text.isBlank()) entry(EventReader.fieldsOf(text));
             }
         }
         if (producers.isEmpty() && !hasConsumers) throw notALedger();

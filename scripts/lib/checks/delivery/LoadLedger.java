@@ -6,6 +6,7 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.EventReader;
 
 /**
  * Reads a ledger of perf: the offsets that were acknowledged, as ranges. docs/reference/file-formats.md describes its
@@ -28,7 +29,7 @@ public final class LoadLedger {
         Map<TopicPartition, Long> ends = new HashMap<>();
         try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             for (String text = in.readLine(); text != null; text = in.readLine()) {
-                Map<String, Object> line = LedgerReader.parse(text);
+                Map<String, Object> line = EventReader.fieldsOf(text);
                 if (line.get("topic") instanceof String topic) {
                     TopicPartition partition = new TopicPartition(topic, (int) LedgerReader.number(line, "partition"));
                     ends.merge(partition, LedgerReader.number(line, "last") + 1, Math::max);
@@ -43,10 +44,10 @@ public final class LoadLedger {
         try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             String head = in.readLine();
             while (head != null && head.isBlank()) head = in.readLine();
-            LoadLedger ledger = new LoadLedger(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
+            LoadLedger ledger = new LoadLedger(file, head == null ? Map.of() : EventReader.fieldsOf(head), checkers);
             for (String text = in.readLine(); text != null; text = in.readLine()) {
                 if (text.isBlank()) continue;
-                Map<String, Object> line = LedgerReader.parse(text);
+                Map<String, Object> line = EventReader.fieldsOf(text);
                 if (line.containsKey("ranges")) {
                     ledger.finish();
                     ledger = new LoadLedger(file, line, checkers);

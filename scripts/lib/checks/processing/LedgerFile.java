@@ -1,10 +1,10 @@
 package scripts.lib.checks.processing;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.util.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.EventReader;
 
 /** A file of a group's ledger, read line by line. Lines of several files are in order by their time. */
 final class LedgerFile implements Closeable {
@@ -43,16 +43,8 @@ final class LedgerFile implements Closeable {
     private void advance() throws IOException {
         String text = in.readLine();
         while (text != null && text.isBlank()) text = in.readLine();
-        next = text == null ? null : parse(text);
+        next = text == null ? null : EventReader.fieldsOf(text);
         if (next != null && next.get("at") instanceof Number time) at = time.longValue();
-    }
-
-    private static Map<String, Object> parse(String text) {
-        try {
-            return JSON.std.mapFrom(text);
-        } catch (IOException damaged) {
-            return Map.of();
-        }
     }
 
     boolean hasNext() {

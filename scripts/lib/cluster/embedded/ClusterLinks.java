@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRouting;
 import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.events.LinkEvent;
@@ -173,15 +174,13 @@ public final class ClusterLinks {
     }
 
     private void awaitApplied(String rulesText, Cli.Common common) throws Exception {
-        long deadlineNanos = System.nanoTime() + common.options.timeout.toNanos();
-        while (!Files.exists(appliedFile) || !OperatingSystem.read(appliedFile).equals(rulesText)) {
-            if (System.nanoTime() > deadlineNanos) {
-                throw new Cli.Exit(
-                        Cli.FAILED,
-                        "The proxy that carries the traffic between the nodes isn't responding. Run"
-                                + " './jbang cluster up' to restart it.");
-            }
-            Thread.sleep(POLL_INTERVAL_MS);
+        Await.Condition<IOException> isApplied = () ->
+                Files.exists(appliedFile) && OperatingSystem.read(appliedFile).equals(rulesText);
+        if (!Await.within(common.options.timeout, POLL_INTERVAL_MS, isApplied)) {
+            throw new Cli.Exit(
+                    Cli.FAILED,
+                    "The proxy that carries the traffic between the nodes isn't responding. Run"
+                            + " './jbang cluster up' to restart it.");
         }
     }
 }

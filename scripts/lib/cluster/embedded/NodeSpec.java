@@ -68,10 +68,6 @@ public record NodeSpec(int id, Role role, int firstPort, String rack, String dir
         return firstPort - PORT_STEP * (id - 1);
     }
 
-    public static int controllerPort(int id) {
-        return clientPort(id) + 1;
-    }
-
     int controllerPort() {
         return firstPort + 1;
     }

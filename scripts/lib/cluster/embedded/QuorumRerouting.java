@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
@@ -63,18 +64,13 @@ final class QuorumRerouting {
             return;
         }
 
-        long deadline = System.nanoTime() + timeout.toNanos();
-
         try (Admin admin = cluster.admin(common, timeout)) {
-            while (!hasOnlyLinkedAddresses(admin)) {
-                if (System.nanoTime() > deadline) {
-                    throw new Cli.Exit(
-                            Cli.MISSED,
-                            "The voters didn't start using the --links proxy within " + timeout.toSeconds() + " s."
-                                    + " Create a new cluster with "
-                                    + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
-                }
-                Thread.sleep(POLL_INTERVAL_MS);
+            if (!Await.within(timeout, POLL_INTERVAL_MS, () -> hasOnlyLinkedAddresses(admin))) {
+                throw new Cli.Exit(
+                        Cli.MISSED,
+                        "The voters didn't start using the --links proxy within " + timeout.toSeconds() + " s."
+                                + " Create a new cluster with "
+                                + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
             }
         }
 

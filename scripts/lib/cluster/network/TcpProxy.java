@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import scripts.lib.core.cli.Daemons;
 
 /**
  * Forwards the connections from a local port to one server, inside this process. It uses the same connections as
@@ -53,9 +54,7 @@ public final class TcpProxy implements Closeable {
         listener.bind(new InetSocketAddress(access.bindAddress(), 0), ACCEPT_BACKLOG);
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT, (Runnable) this::accept);
 
-        Thread thread = new Thread(this::run, "proxy-for-" + server.getPort());
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("proxy-for-" + server.getPort(), this::run);
     }
 
     public int port() {

@@ -3,12 +3,16 @@ package scripts.lib.core.cli;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions, and notices when a task has died on which they depend. */
 public final class Await {
     private static final long LOOK_MS = 20;
+
+    /** A condition whose evaluation may block or fail. */
+    public interface Condition<E extends Exception> {
+        boolean holds() throws E, InterruptedException;
+    }
 
     private Await() {}
 
@@ -28,13 +32,18 @@ public final class Await {
     }
 
     /** Waits until a condition holds, and returns false if it doesn't hold in time. */
-    public static boolean within(Duration limit, BooleanSupplier condition) throws InterruptedException {
+    public static boolean within(Duration limit, Condition<RuntimeException> condition) throws InterruptedException {
+        return within(limit, LOOK_MS, condition);
+    }
+
+    public static <E extends Exception> boolean within(Duration limit, long intervalMs, Condition<E> condition)
+            throws E, InterruptedException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
+        while (!condition.holds()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }
-            Thread.sleep(LOOK_MS);
+            Thread.sleep(intervalMs);
         }
         return true;
     }

@@ -95,4 +95,13 @@ public final class EventReader {
             return false;
         }
     }
+
+    /** Returns the fields of a single line of JSON, or none if it is damaged. */
+    public static Map<String, Object> fieldsOf(String line) {
+        try {
+            return JSON.std.mapFrom(line);
+        } catch (IOException damaged) {
+            return Map.of();
+        }
+    }
 }

@@ -98,8 +98,9 @@ public final class LabMystery {
         List<GradedAnswer> graded = answers.gradeWithoutChecks(facts).stream()
                 .filter(GradedAnswer::isGraded)
                 .toList();
+        long rightAnswers = graded.stream().filter(GradedAnswer::isRight).count();
         out().println();
-        printIndented(journal.text("mystery.so-far", countRight(graded), graded.size()));
+        printIndented(journal.text("mystery.so-far", rightAnswers, graded.size()));
     }
 
     /** Hides the fault from the status commands. Returns null if the cluster has no local data directory. */
@@ -134,7 +135,7 @@ public final class LabMystery {
         journal.ask("mystery.question");
 
         storeAnswers(verdict);
-        journal.end(journal.text("mystery.means", countRight(verdict.answers), verdict.gradedAnswers()));
+        journal.end(journal.text("mystery.means", verdict.rightAnswers(), verdict.gradedAnswers()));
     }
 
     /** Stores the answers of a run that was interrupted or aborted before the grading step. */
@@ -165,9 +166,5 @@ public final class LabMystery {
         }
         return verdict.load.exitCode() != Cli.INCOMPLETE
                 && verdict.delivery.verdicts().stream().noneMatch(topic -> topic.exitCode() == Cli.INCOMPLETE);
-    }
-
-    private static long countRight(List<GradedAnswer> graded) {
-        return graded.stream().filter(GradedAnswer::isRight).count();
     }
 }

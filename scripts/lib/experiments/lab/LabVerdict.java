@@ -99,7 +99,7 @@ public final class LabVerdict extends RunVerdict {
         return super.needsClusterData(exitCode) && !isOnlyMisread();
     }
 
-    private long rightAnswers() {
+    long rightAnswers() {
         return answers.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
     }
 

@@ -11,13 +11,13 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.LoadLedger;
+import scripts.lib.core.cli.Await;
 
 /**
  * Waits until the followers have copied the load test's records. The load test uses acks=1, so an immediate fault could
  * lose its last records, and the run would fail regardless of the client that is being tested.
  */
 final class LoadReplication {
-    private static final long POLL_INTERVAL_MS = 20;
     private static final int REQUEST_TIMEOUT_MS = 2_000;
 
     private LoadReplication() {}
@@ -25,15 +25,7 @@ final class LoadReplication {
     /** Returns false if a high watermark is still below the ledger's end offset when the timeout expires. */
     static boolean await(Admin admin, Path ledger, Duration timeout) throws IOException, InterruptedException {
         Map<TopicPartition, Long> ends = LoadLedger.endOffsets(ledger.toFile());
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-
-        while (!isReplicated(admin, ends)) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                return false;
-            }
-            Thread.sleep(POLL_INTERVAL_MS);
-        }
-        return true;
+        return Await.within(timeout, () -> isReplicated(admin, ends));
     }
 
     private static boolean isReplicated(Admin admin, Map<TopicPartition, Long> ends) throws InterruptedException {

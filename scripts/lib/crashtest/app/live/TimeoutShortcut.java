@@ -1,19 +1,20 @@
 package scripts.lib.crashtest.app.live;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.KillNode;
 import scripts.lib.checks.log.NodeConnection;
+import scripts.lib.core.cli.Await;
 
 /**
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
@@ -29,13 +30,7 @@ record TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traf
     boolean endSessions(Collection<AppMember> members) throws InterruptedException {
         boolean areAllEnded = true;
         for (AppMember member : members) {
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-            boolean isEnded = tryEndSession(member);
-            while (!isEnded && System.nanoTime() - deadlineNanos < 0) {
-                Thread.sleep(RETRY_INTERVAL_MS);
-                isEnded = tryEndSession(member);
-            }
-            areAllEnded &= isEnded;
+            areAllEnded &= Await.within(Duration.ofMillis(TIMEOUT_MS), RETRY_INTERVAL_MS, () -> tryEndSession(member));
         }
         traffic.hasLingeringSession |= !areAllEnded;
         return areAllEnded;

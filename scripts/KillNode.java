@@ -1780,8 +1780,10 @@ public class KillNode implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            var acceptable = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
-            for (Endpoint.State state : acceptable.toList()) {
+            if (found.containsKey(Endpoint.USABLE)) {
+                return found.get(Endpoint.USABLE);
+            }
+            for (Endpoint.State state : tolerated) {
                 if (found.containsKey(state)) {
                     return found.get(state);
                 }

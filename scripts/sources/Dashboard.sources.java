@@ -12,6 +12,7 @@
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
+//SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/events/FaultEvent.java

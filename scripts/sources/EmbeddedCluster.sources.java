@@ -13,7 +13,6 @@
 //SOURCES ../lib/cluster/embedded/StartProgress.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java
 //SOURCES ../lib/cluster/embedded/VoterChange.java
-//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/StatusArea.java
 //SOURCES ../lib/core/events/FaultEvent.java

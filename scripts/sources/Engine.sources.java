@@ -46,7 +46,6 @@
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
 //SOURCES ../lib/cluster/runtime/ExperimentCluster.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
-//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java

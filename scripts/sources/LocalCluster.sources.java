@@ -28,6 +28,7 @@
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/Tap.java
+//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NodeName.java

@@ -18,3 +18,5 @@
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/Event.java
+//SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/util/JsonText.java

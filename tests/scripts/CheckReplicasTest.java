@@ -84,9 +84,10 @@ class CheckReplicasTest {
         Map<String, Object> verdict = check(0).events().get(0);
         assertEquals(
                 List.of("pass", 48, 48), List.of(verdict.get("verdict"), verdict.get("replicas"), verdict.get("same")));
-        // Without --topic, the check also reads the internal topics and those of other tests.
+        // Without --topic, the check also reads the internal topics.
         TestCluster.Run all = TestCluster.run(CheckReplicas::run, "--data-dir", TestCluster.DATA, "--json");
-        assertEquals(List.of(), TestCluster.ofType(all.events(), "replica-difference"));
+        assertEquals(List.of(), TestCluster.ofType(all.exits(0).events(), "replica-difference"));
+        assertTrue((int) all.events().get(0).get("replicas") > 48, all.toString());
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
+import java.util.HashSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.*;
@@ -207,13 +208,15 @@ class ProbeTest {
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
         }
         TestCluster.createTopic(TOPIC, "--partitions", "3", "--if-not-exists");
+        Set<String> expectedIds = new HashSet<>(State.now().transactionalIds);
+        expectedIds.add(Probe.MARK);
         // What --all leaves, as its description says: the transactional id, and the internal topics, which the
         // comparison from here on has.
         Asked all = Asked.probe(null, "--all");
         assertEquals(Map.of(ProbeAnswer.NO_NODE, "ok"), all.of("transaction"), all.toString());
         TestCluster.await(
                 "the id of the real transaction",
-                () -> State.now().transactionalIds.equals(Set.of(Probe.MARK)));
+                () -> State.now().transactionalIds.equals(expectedIds));
     }
 
     /** Deletes the consumer groups of other tests, so that any later group must come from a probe. */

@@ -79,14 +79,18 @@ public final class OutageTable {
     }
 
     private static String text(List<List<String>> rows, int width) {
-        List<List<String>> printable = new ArrayList<>();
-        for (List<String> row : rows) {
-            boolean isHeading = printable.isEmpty();
-            printable.add(row.stream()
-                    .map(cell -> Cli.printable(isHeading ? cell.toUpperCase(Locale.ROOT) : cell))
-                    .toList());
-        }
+        List<List<String>> printable =
+                new ArrayList<>(rows.stream().map(OutageTable::printable).toList());
+        printable.set(0, printable(upperCase(rows.get(0))));
         return TextTable.of(printable, LEFT_COLUMNS, width);
+    }
+
+    private static List<String> printable(List<String> row) {
+        return row.stream().map(Cli::printable).toList();
+    }
+
+    private static List<String> upperCase(List<String> titles) {
+        return titles.stream().map(title -> title.toUpperCase(Locale.ROOT)).toList();
     }
 
     public String markdown() {
@@ -235,8 +239,11 @@ public final class OutageTable {
         List<String> remarks = new ArrayList<>();
         if (findings.availability() != null) remarks.add(findings.availability().sentence(words));
         if (!findings.unattributed().isEmpty()) {
-            Gap longest = findings.unattributed().get(0);
-            remarks.add(unexplained("unattributed", findings.unattributed(), "", longest));
+            remarks.add(unexplained(
+                    "unattributed",
+                    findings.unattributed(),
+                    "",
+                    findings.unattributed().get(0)));
         }
         if (!findings.stalls().isEmpty()) {
             OutageFindings.Stall longest = findings.stalls().get(0);

@@ -31,13 +31,21 @@ final class LostRecords {
             return;
         }
 
-        for (Event example : verdict.objects("examples")) {
-            if ("lost".equals(example.value("anomaly")) && example.has("timestamp") && timesUs.size() != MAX_EXAMPLES) {
-                String topic = verdict.text("topic", "");
-                List<Object> position = List.of(topic, "" + example.value("partition"), "" + example.value("offset"));
-                timesUs.put(position, new Event(Map.of("at", example.value("timestamp"))).time("at"));
+        for (Object example : verdict.list("examples")) {
+            if (example instanceof Map<?, ?> fields && "lost".equals(fields.get("anomaly"))) {
+                addExample(verdict.text("topic", ""), fields);
             }
         }
+    }
+
+    private void addExample(String topic, Map<?, ?> example) {
+        Object timestamp = example.get("timestamp");
+        if (timestamp == null || timesUs.size() == MAX_EXAMPLES) {
+            return;
+        }
+
+        List<Object> position = List.of(topic, "" + example.get("partition"), "" + example.get("offset"));
+        timesUs.put(position, new Event(Map.of("at", timestamp)).time("at"));
     }
 
     /** Returns the count and the known times for the chart, or null if no record was lost or no time is known. */

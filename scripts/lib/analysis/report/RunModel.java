@@ -226,7 +226,8 @@ final class RunModel {
         String error = what + " (" + event.text("outcome", null) + ")";
         boolean listed = errors.size() < ERRORS || errors.containsKey(error);
         String key = listed ? error : "others";
-        errors.merge(key, new Tally(event.time(), 1), (known, added) -> new Tally(known.first, known.count + 1));
+        Tally known = errors.getOrDefault(key, new Tally(event.time(), 0));
+        errors.put(key, new Tally(known.first, known.count + 1));
         errorTimes.add(event.time(), 1);
     }
 

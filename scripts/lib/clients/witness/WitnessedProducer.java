@@ -47,7 +47,12 @@ final class WitnessedProducer {
 
     /** The state of a batch from an idempotent producer, across all attempts to send it. */
     private static final class IdempotentBatch {
-        private final Attempt first;
+        private final long[] checksums;
+        private final int[] sequences;
+
+        /** Whether the broker may have stored an earlier batch under the same producer sequence. */
+        private final boolean reusesProducerSequence;
+
         private boolean isAcknowledged;
 
         /** Whether the broker rejected the latest attempt, so that another batch may use the producer sequence. */
@@ -56,8 +61,10 @@ final class WitnessedProducer {
         /** Whether the records are currently in {@code retryable}. */
         private boolean isRetryable;
 
-        IdempotentBatch(Attempt first) {
-            this.first = first;
+        IdempotentBatch(long[] checksums, int[] sequences, boolean reusesProducerSequence) {
+            this.checksums = checksums;
+            this.sequences = sequences;
+            this.reusesProducerSequence = reusesProducerSequence;
         }
     }
 
@@ -101,18 +108,20 @@ final class WitnessedProducer {
 
     private Attempt onIdempotentSend(Batch batch, long nowUs) {
         IdempotentBatch previous = findRecent(batch);
-        boolean isRetry = previous != null && Arrays.equals(previous.first.batch.checksums(), batch.checksums());
+        boolean isRetry = previous != null && Arrays.equals(previous.checksums, batch.checksums());
         if (isRetry) {
             clearRetryable(batch, previous);
-            return new Attempt(batch, previous.first.sequences, nowUs, false);
+            return new Attempt(batch, previous.sequences, nowUs, false);
         }
 
-        boolean reusesSequence = previous != null && (!previous.isRejected || previous.first.reusesProducerSequence);
-        Attempt attempt = new Attempt(batch, assignSequences(batch), nowUs, reusesSequence);
+        boolean reusesProducerSequence = previous != null && (!previous.isRejected || previous.reusesProducerSequence);
+        int[] sequences = assignSequences(batch);
         recentBatchesByPartition
                 .computeIfAbsent(batch.partition(), partition -> newRecentBatches())
-                .put(batch.producerSequence(), new IdempotentBatch(attempt));
-        return attempt;
+                .put(
+                        batch.producerSequence(),
+                        new IdempotentBatch(batch.checksums(), sequences, reusesProducerSequence));
+        return new Attempt(batch, sequences, nowUs, reusesProducerSequence);
     }
 
     private Attempt onNonIdempotentSend(Batch batch, long nowUs) {
@@ -186,7 +195,7 @@ final class WitnessedProducer {
 
         // All attempts of a batch share one array. A different array means that other records have replaced the batch.
         IdempotentBatch recent = findRecent(batch);
-        if (recent == null || recent.first.sequences != attempt.sequences) {
+        if (recent == null || recent.sequences != attempt.sequences) {
             if (!isAcknowledged) {
                 addRetryable(batch, attempt.sequences);
             }
@@ -198,7 +207,7 @@ final class WitnessedProducer {
         if (recent.isAcknowledged) {
             clearRetryable(batch, recent);
         } else if (!recent.isRetryable) {
-            addRetryable(batch, recent.first.sequences);
+            addRetryable(batch, recent.sequences);
             recent.isRetryable = true;
         }
     }
@@ -257,7 +266,7 @@ final class WitnessedProducer {
 
     private void clearRetryable(Batch batch, IdempotentBatch recent) {
         if (recent.isRetryable) {
-            removeRetryable(batch, recent.first.sequences);
+            removeRetryable(batch, recent.sequences);
         }
         recent.isRetryable = false;
     }

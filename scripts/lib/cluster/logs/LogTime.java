@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * that ignores such dates.
  */
 final class LogTime {
-    /** The time of a line according to each of {@link #allClocks}, in the same order. */
-    record Moment(List<LogClock.Moment> byClock) {}
+    /** The time of a line according to each of the three clocks. */
+    record Moment(LogClock.Moment fallback, LogClock.Moment monthFirst, LogClock.Moment dayFirst) {}
 
     private static final String TIME_OF_DAY =
             "(?<time>\\d{1,2}:\\d\\d:\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?(?:[ \\u00a0\\u202f]?(?<amPm>[AP])M\\b)?";
@@ -230,7 +230,7 @@ final class LogTime {
         if (!hasTimestamps()) {
             return null;
         }
-        return new Moment(allClocks.stream().map(LogClock::current).toList());
+        return new Moment(fallbackClock.current(), monthFirstClock.current(), dayFirstClock.current());
     }
 
     /**
@@ -240,7 +240,13 @@ final class LogTime {
      */
     Instant resolve(Moment moment) {
         LogClock clock = bestClock();
-        return clock.resolve(moment == null ? null : moment.byClock.get(allClocks.indexOf(clock)));
+        if (moment == null) {
+            return clock.resolve(null);
+        }
+        if (clock == fallbackClock) {
+            return clock.resolve(moment.fallback);
+        }
+        return clock.resolve(clock == monthFirstClock ? moment.monthFirst : moment.dayFirst);
     }
 
     /** Returns true if the log lists its newest line first, as exports from Kibana and Loki do. */

@@ -78,7 +78,9 @@ public class ProcessCluster extends ExperimentCluster {
         if (batchesReplication) {
             command.add("--batch-replication");
         }
-        brokerProperties.toArguments().forEach(argument -> command.add(Invocation.quote(Secrets.mask(argument))));
+        brokerProperties
+                .toArguments()
+                .forEach(argument -> command.add(Invocation.quoteForNotebook(Secrets.mask(argument))));
         return String.join(" ", command) + (hasLinks ? " --links" : "") + " --timeouts " + settings.timeoutsName();
     }
 

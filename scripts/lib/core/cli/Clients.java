@@ -9,7 +9,6 @@ import static scripts.lib.core.cli.ExitCodes.*;
 import java.time.*;
 import java.util.*;
 import java.util.function.*;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.KafkaException;
 
@@ -59,8 +58,10 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
     /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
     public String usableAddresses(Endpoint.State... tolerated) {
         var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-        var acceptable = Stream.concat(Stream.of(Endpoint.USABLE), Stream.of(tolerated));
-        for (Endpoint.State state : acceptable.toList()) {
+        if (found.containsKey(Endpoint.USABLE)) {
+            return found.get(Endpoint.USABLE);
+        }
+        for (Endpoint.State state : tolerated) {
             if (found.containsKey(state)) {
                 return found.get(state);
             }

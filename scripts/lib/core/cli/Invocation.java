@@ -115,6 +115,11 @@ public final class Invocation {
         return quote(argument, File.separatorChar == '\\');
     }
 
+    /** A notebook runs its commands in Bash on every system. */
+    public static String quoteForNotebook(String argument) {
+        return quote(argument, false);
+    }
+
     /** The Command Prompt of Windows understands only double quotes. */
     static String quote(String argument, boolean isWindows) {
         if (argument.matches(NEEDS_NO_QUOTES)) {

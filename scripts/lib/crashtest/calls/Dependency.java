@@ -119,7 +119,8 @@ public final class Dependency implements Server, Closeable {
         @Override
         public boolean forwards(Call call) {
             lastCallAtNanos = Optional.of(System.nanoTime());
-            return !appliesAny(rule -> !rule.forwards(call));
+            boolean isBlocked = appliesAny(rule -> !rule.forwards(call));
+            return !isBlocked;
         }
 
         @Override

@@ -277,8 +277,8 @@ public final class LabOptions {
         StringBuilder command = new StringBuilder("lab");
         for (OptionSpec option : commandLine.matchedOptions()) {
             if (COPIED_OPTIONS.contains(option.longestName())) {
-                String value =
-                        Invocation.quote(Secrets.mask(option.stringValues().get(0)));
+                String value = Invocation.quoteForNotebook(
+                        Secrets.mask(option.stringValues().get(0)));
                 command.append(' ').append(option.longestName()).append(' ').append(value);
             }
         }
@@ -291,11 +291,11 @@ public final class LabOptions {
         }
         settings.brokerProperties
                 .toArguments()
-                .forEach(argument -> command.append(' ').append(Invocation.quote(Secrets.mask(argument))));
+                .forEach(argument -> command.append(' ').append(Invocation.quoteForNotebook(Secrets.mask(argument))));
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {
-            command.append(" --scenario ").append(Invocation.quote(scenario.name));
+            command.append(" --scenario ").append(Invocation.quoteForNotebook(scenario.name));
         }
         if (runtime != KillNode.RuntimeKind.EMBEDDED) {
             command.append(" --runtime ").append(runtime.name().toLowerCase(Locale.ROOT));

@@ -40,7 +40,7 @@ public final class ReportedStoredStep {
             return;
         }
 
-        String arguments = "producer.log --stored " + Invocation.quote(options.stored.pattern());
+        String arguments = "producer.log --stored " + Invocation.quoteForNotebook(options.stored.pattern());
         journal.begin(journal.text("word.title"), "check-delivery " + arguments);
         journal.ask("word.question");
 

@@ -63,7 +63,7 @@ public final class RequestFault extends Fault {
 
     @Override
     public String command(FaultTexts texts, Fault.Request request) {
-        return "witness --fault " + Invocation.quote(request.text());
+        return "witness --fault " + Invocation.quoteForNotebook(request.text());
     }
 
     @Override

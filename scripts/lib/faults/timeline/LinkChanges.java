@@ -121,8 +121,10 @@ final class LinkChanges {
 
     /** Returns the nodes whose links to all other nodes are cut in both directions. */
     private static SortedSet<Integer> isolatedNodes(Set<Link> cutLinks, Set<Integer> nodes) {
+        if (nodes.size() < MIN_NODES_FOR_ISOLATION) {
+            return new TreeSet<>();
+        }
         return nodes.stream()
-                .filter(node -> nodes.size() >= MIN_NODES_FOR_ISOLATION)
                 .filter(node -> cutLinks.containsAll(Link.between(node, nodes)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

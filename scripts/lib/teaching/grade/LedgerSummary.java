@@ -53,7 +53,7 @@ final class LedgerSummary {
     private void onLine(Event line) {
         if (line.has("run")) {
             headerCount++;
-            line.text("run"); // A header with an invalid run ID counts as damaged.
+            line.text("run"); // This throws if the run ID is invalid, so that the header counts as damaged.
             producer = line.text("producer", "");
             hasBuiltInFormat = line.whole("ledger", 0) == BUILT_IN_FORMAT_VERSION;
         } else if (line.has("end")) {

@@ -95,7 +95,7 @@ public final class MysteryOptions {
     /** Returns the shell arguments that reproduce this mystery, with a leading space. */
     public String reproductionArguments() {
         String levelOption = level == null ? "" : " --level " + level;
-        String studentOption = student == null ? "" : " --student " + Invocation.quote(student);
+        String studentOption = student == null ? "" : " --student " + Invocation.quoteForNotebook(student);
         return " --mystery --seed " + seed + levelOption + studentOption;
     }
 }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.DumpSignals;
@@ -23,6 +22,7 @@ final class ThreadDumps {
     private static final String ANNOUNCEMENT =
             "\ncrash-test is about to kill the application, and sends a signal for a thread dump.\n";
     private static final Duration DUMP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration QUIET_TIME = Duration.ofMillis(100);
     private static final int MAX_PROCESSES = 16;
 
     /** An application that prints somewhere else would otherwise delay every crash. */
@@ -85,13 +85,17 @@ final class ThreadDumps {
 
     private List<ThreadState> dumpPython(ProcessHandle process) throws IOException, InterruptedException {
         long start = log.size();
-        Supplier<List<ThreadState>> dump = () -> PythonDump.read(linesFrom(start));
+        if (!DumpSignals.abort(process)
+                || !Await.within(DUMP_TIMEOUT, () -> process.info().command().isEmpty())) {
+            return List.of();
+        }
 
-        // A filter such as tee may pass the dump on only after the process has exited.
-        boolean isComplete = DumpSignals.abort(process)
-                && Await.within(DUMP_TIMEOUT, () -> process.info().command().isEmpty())
-                && Await.within(DUMP_TIMEOUT, () -> !dump.get().isEmpty());
-        return isComplete ? dump.get() : List.of();
+        // The dump has no end marker, and a filter such as tee may pass it on only after the process has exited.
+        boolean isComplete = Await.within(DUMP_TIMEOUT, () -> {
+            long size = log.size();
+            return !PythonDump.read(linesFrom(start)).isEmpty() && !Await.within(QUIET_TIME, () -> log.size() > size);
+        });
+        return isComplete ? PythonDump.read(linesFrom(start)) : List.of();
     }
 
     private List<String> linesFrom(long position) {

@@ -125,6 +125,7 @@ final class Design {
         };
     }
 
+    /** A simulation leaves its bad records in the input, so each simulation needs a new design. */
     RunPlan toPlan() {
         var topic = new InputPlan.Topic(SimulatedKafka.INPUT, input::get, Optional.empty());
         return new RunPlan(

@@ -176,7 +176,7 @@ public abstract class ExperimentCluster {
 
     /** Returns where the nodes' disks are, if this process can read them. */
     public Optional<Path> dataDir() {
-        return Optional.empty();
+        return settings.runtime == KillNode.RuntimeKind.EMBEDDED ? Optional.of(settings.dataDir) : Optional.empty();
     }
 
     /** Returns whether it has no records and no groups from before this experiment. */
@@ -218,8 +218,12 @@ public abstract class ExperimentCluster {
     /** Leaves it to the user, with what a change has stopped that was interrupted. */
     public void leave() throws Exception {}
 
-    /** Returns how kill-node reaches the nodes. */
-    protected abstract KillNode.Access access();
+    /** Returns how kill-node reaches the nodes. It treats any cluster with a command as an external one. */
+    protected KillNode.Access access() {
+        return isExternal()
+                ? new KillNode.Access(settings.runtime, settings.dataDir, settings.killCommand, settings.startCommand)
+                : new KillNode.Access(settings.runtime, settings.dataDir, null, null);
+    }
 
     /** Returns the options that have a value. */
     public static List<String> options(Object... namesAndValues) {

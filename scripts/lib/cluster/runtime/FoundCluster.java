@@ -1,13 +1,11 @@
 package scripts.lib.cluster.runtime;
 
-import java.nio.file.Path;
 import java.util.*;
 import java.util.function.Consumer;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
-import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
@@ -52,18 +50,5 @@ public final class FoundCluster extends ExperimentCluster {
     public void up(Consumer<String> report) {
         up = true;
         report.accept(words.text("external.found"));
-    }
-
-    @Override
-    protected KillNode.Access access() {
-        return isExternal()
-                ? new KillNode.Access(
-                        settings.runtime(), settings.dataDir(), settings.killCommand(), settings.startCommand())
-                : new KillNode.Access(settings.runtime(), settings.dataDir(), null, null);
-    }
-
-    @Override
-    public Optional<Path> dataDir() {
-        return Optional.of(settings.dataDir()).filter(any -> settings.runtime() == KillNode.RuntimeKind.EMBEDDED);
     }
 }

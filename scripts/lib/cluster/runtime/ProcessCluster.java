@@ -7,7 +7,6 @@ import java.io.StringWriter;
 import java.net.ServerSocket;
 import java.nio.file.*;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.ClusterLinks;
@@ -249,11 +247,6 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     @Override
-    public Optional<Path> dataDir() {
-        return Optional.of(settings.dataDir());
-    }
-
-    @Override
     public Map<String, String> failures() throws IOException {
         Map<String, String> failures = new LinkedHashMap<>();
         for (LocalNode node : changing ? List.<LocalNode>of() : local().nodes()) {
@@ -305,11 +298,6 @@ public class ProcessCluster extends ExperimentCluster {
             changing = false;
             common.say("%s", words.text("change.interrupted"));
         }
-    }
-
-    @Override
-    protected KillNode.Access access() {
-        return new KillNode.Access(KillNode.RuntimeKind.EMBEDDED, settings.dataDir(), null, null);
     }
 
     @Override

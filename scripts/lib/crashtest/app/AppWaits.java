@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import scripts.lib.crashtest.calls.Hook;
 
 /** Waits for conditions while an application runs. Every wait throws if the application fails meanwhile. */
 public final class AppWaits {
@@ -47,6 +48,13 @@ public final class AppWaits {
             app.sleep(POLL_INTERVAL);
         }
         return true;
+    }
+
+    /** Like {@link #within}, but tells the user the subject of a long wait. */
+    public boolean await(String subject, Duration timeout, Callable<Boolean> condition) throws Exception {
+        try (Hook wait = app.state().awaited.begin(subject)) {
+            return within(timeout, condition);
+        }
     }
 
     public void watchFor(Duration time) throws Exception {

@@ -2,13 +2,11 @@ package scripts.lib.crashtest.run;
 
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.app.AppTimeouts;
-import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
 
@@ -20,7 +18,7 @@ record CommitMeasurement(Stage stage) {
     /** Finds out whether and how often the application commits. Call this after the first input has drained. */
     void run() throws Exception {
         if (!stage.traffic.usesShareGroup() && !stage.plan.input().isHttp()) {
-            await(
+            stage.waits.await(
                     "the application's first commit",
                     stage.traffic.usesGroupOffsets() ? AppTimeouts.LONGEST_COMMIT_INTERVAL : UNLIKELY_COMMIT_TIMEOUT,
                     stage.traffic::commitsOffsets);
@@ -30,19 +28,13 @@ record CommitMeasurement(Stage stage) {
             awaitCommitInEachPartition();
 
             // Another group may read a further topic, and commit later. A table has no commits at all.
-            await(
+            stage.waits.await(
                     "a commit in each input topic",
                     UNLIKELY_COMMIT_TIMEOUT,
                     () -> stage.traffic.commitsOffsetsOfAll(stage.plan.input().topicNames()));
         }
         stage.timeouts.setUsualDelay(
                 stage.traffic.commitsOffsets() ? measureCommitDelay() : stage.progress.longestWait());
-    }
-
-    private boolean await(String subject, Duration timeout, Callable<Boolean> condition) throws Exception {
-        try (Hook wait = stage.awaited.begin(subject)) {
-            return stage.waits.within(timeout, condition);
-        }
     }
 
     /** With auto.offset.reset=latest, a restart would skip the records of a partition that has no commit yet. */
@@ -54,7 +46,8 @@ record CommitMeasurement(Stage stage) {
                 .filter(partition -> stage.topics.committedOffset(partition).orElseThrow() > 0)
                 .count();
 
-        await("a commit in each partition", stage.plan.limits().timeout(), () -> committed.getAsLong() == fed.size());
+        stage.waits.await(
+                "a commit in each partition", stage.plan.limits().timeout(), () -> committed.getAsLong() == fed.size());
         if (committed.getAsLong() < fed.size()) {
             stage.record(new Entry.Note("Warning: Without a fault, the application committed offsets in only "
                     + committed.getAsLong() + " of the " + fed.size() + " partitions that got records. After a restart,"
@@ -70,7 +63,7 @@ record CommitMeasurement(Stage stage) {
         Duration firstDelay = stage.progress.longestCommitDelay();
         if (!stage.traffic.hasCommittedRepeatedly()) {
             stage.feeder.feedUpTo(stage.progress.fed() + 1);
-            if (!await(
+            if (!stage.waits.await(
                     "a second commit, which shows the commit interval",
                     AppTimeouts.LONGEST_COMMIT_INTERVAL,
                     () -> stage.progress.committedPrefix() == stage.progress.fed())) {

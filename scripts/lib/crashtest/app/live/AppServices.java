@@ -20,7 +20,6 @@ import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Dependency;
-import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.ServerAddress;
 import scripts.lib.crashtest.logs.LogFile;
 
@@ -111,10 +110,8 @@ final class AppServices {
         boolean mayStartLate = setupProcesses.isPresent() || !companions.isEmpty();
         for (DeclaredDependency declared : setup.services().dependencies()) {
             if (mayStartLate) {
-                try (Hook wait =
-                        app.state().awaited.begin("the dependency " + declared.name() + " to accept connections")) {
-                    new AppWaits(app).within(setup.startupTimeout(), declared::isServed);
-                }
+                String subject = "the dependency " + declared.name() + " to accept connections";
+                new AppWaits(app).await(subject, setup.startupTimeout(), declared::isServed);
             }
             addProxy(declared.name(), declared.reach(Cli.INCOMPLETE), calls);
         }

@@ -7,7 +7,6 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.AppWaits;
 import scripts.lib.crashtest.app.RunningApp;
-import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.ServerAddress;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.HttpInput;
@@ -59,10 +58,8 @@ final class AppStartup {
 
     private void awaitStartup(Callable<Boolean> condition) throws Exception {
         Duration timeout = session.setup.startupTimeout();
-        try (Hook wait = app.state().awaited.begin("the application to read all partitions of its input")) {
-            if (waits.within(timeout, condition)) {
-                return;
-            }
+        if (waits.await("the application to read all partitions of its input", timeout, condition)) {
+            return;
         }
 
         AppInstance instance =

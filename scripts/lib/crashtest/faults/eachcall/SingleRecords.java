@@ -11,7 +11,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
-import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.InputRecords;
@@ -113,10 +112,8 @@ final class SingleRecords {
 
     /** Waits a little longer than a commit usually takes, unless one passes the record's held call. */
     void awaitEarlyCommit(int index) throws Exception {
-        try (Hook wait = stage.awaited.begin("a commit that passes the held call")) {
-            stage.waits.within(
-                    commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN), () -> isCommitted(index));
-        }
+        Duration timeout = commitDelay.plus(commitDelay.dividedBy(4)).plus(COMMIT_MARGIN);
+        stage.waits.await("a commit that passes the held call", timeout, () -> isCommitted(index));
     }
 
     /** Waits until every record is committed, because a later crash would otherwise repeat it. Throws at a stall. */
@@ -153,12 +150,10 @@ final class SingleRecords {
     private boolean awaitCommits() throws Exception {
         // The application may have exited because of an error.
         stage.waits.within(stage.timeouts.patience(), () -> !stage.instances.isAnyStarting());
-        try (Hook wait = stage.awaited.begin("the application's commit")) {
-            return stage.waits.within(
-                    AppTimeouts.max(
-                            MIN_COMMIT_WAIT, stage.timeouts.commitDelay().multipliedBy(2)),
-                    () -> IntStream.range(progress.committedPrefix(), progress.fed())
-                            .allMatch(this::isCommitted));
-        }
+        return stage.waits.await(
+                "the application's commit",
+                AppTimeouts.max(MIN_COMMIT_WAIT, stage.timeouts.commitDelay().multipliedBy(2)),
+                () -> IntStream.range(progress.committedPrefix(), progress.fed())
+                        .allMatch(this::isCommitted));
     }
 }

@@ -1,9 +1,11 @@
 package scripts.lib.crashtest.calls;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * A request that an application is about to make.
@@ -14,6 +16,7 @@ import java.util.stream.Collectors;
  * @param detail the words that tell calls with the same label apart, one per line, which must never be shown or stored
  * @param connection is the same object for all calls on one connection
  * @param content the first bytes as Latin-1 text, which must never be shown or stored
+ * @param outputPartitions the partitions of the output topics that a write to Kafka goes to
  * @param inputs the input records whose output a write to Kafka contains
  */
 public record Call(
@@ -23,7 +26,22 @@ public record Call(
         String detail,
         Object connection,
         String content,
+        List<TopicPartition> outputPartitions,
         List<Integer> inputs) {
+
+    /** Returns a request to Kafka that commits new offsets. */
+    public static Call kafkaCommit(int instance) {
+        return toKafka(instance, CallName.COMMIT, List.of(), List.of());
+    }
+
+    public static Call kafkaWrite(
+            int instance, Collection<String> topics, List<TopicPartition> outputPartitions, List<Integer> inputs) {
+        return toKafka(instance, CallName.WRITE + String.join(", ", topics), outputPartitions, inputs);
+    }
+
+    private static Call toKafka(int instance, String label, List<TopicPartition> partitions, List<Integer> inputs) {
+        return new Call(instance, CallName.KAFKA, Optional.of(label), "", CallName.KAFKA, "", partitions, inputs);
+    }
 
     /** Returns the target and the label. Without a label, only the size can tell calls apart. */
     public String name() {

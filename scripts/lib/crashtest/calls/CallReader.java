@@ -131,8 +131,8 @@ final class CallReader {
 
     private Call currentCall(String furtherDetail) {
         Optional<String> knownLabel = Optional.of(label).filter(text -> !text.isEmpty());
-        return new Call(
-                instance, target, knownLabel, String.join("\n", words) + furtherDetail, this, content, List.of());
+        String detail = String.join("\n", words) + furtherDetail;
+        return new Call(instance, target, knownLabel, detail, this, content, List.of(), List.of());
     }
 
     private static String shorten(String text) {

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import scripts.lib.faults.wire.WireFaults;
 
 /**
@@ -17,7 +16,6 @@ public final class Calls implements Interceptor {
 
     private final Map<String, Server> servers = new ConcurrentHashMap<>();
     private final List<Interceptor> interceptors = new CopyOnWriteArrayList<>();
-    private final List<Predicate<KafkaCall>> kafkaGates = new CopyOnWriteArrayList<>();
 
     public Calls(WireFaults wireFaults) {
         this.wireFaults = wireFaults;
@@ -40,12 +38,7 @@ public final class Calls implements Interceptor {
         return Hook.add(interceptors, interceptor);
     }
 
-    /** @param gate returns false to hold the request until its instance dies */
-    public Hook interceptKafka(Predicate<KafkaCall> gate) {
-        return Hook.add(kafkaGates, gate);
-    }
-
-    /** The first interceptor that doesn't forward the call decides. */
+    /** Asks the interceptors in the order in which they were added. The first one that doesn't forward decides. */
     @Override
     public Treatment treat(Call call) {
         for (Interceptor interceptor : interceptors) {
@@ -55,10 +48,6 @@ public final class Calls implements Interceptor {
             }
         }
         return Treatment.Plain.FORWARD;
-    }
-
-    public Treatment treat(KafkaCall call) {
-        return kafkaGates.stream().allMatch(gate -> gate.test(call)) ? treat(call.toCall()) : Treatment.Plain.DISCARD;
     }
 
     @Override

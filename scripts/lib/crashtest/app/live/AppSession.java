@@ -20,7 +20,6 @@ import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.app.StallWatch;
 import scripts.lib.crashtest.calls.Calls;
-import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.HistoryFile;
@@ -116,6 +115,9 @@ public final class AppSession {
                 new Calls(new WireFaults(connection)),
                 new RunState.InputSide(feeder, topics, progress));
 
+        // This must precede the faults' interceptors, so that the commit that triggers a crash is still delivered.
+        state.calls.intercept(instances::discardIfCallerDies);
+
         outputTopics = new OutputTopics(connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand().map(command -> new SinkCommand(services, guard, output));
@@ -193,7 +195,6 @@ public final class AppSession {
         tasks.run(() -> guard.watch(instances.all(), services.companions));
         services.start(first.state);
         tasks.run(services::watchCompanions);
-        state.calls.intercept(instances::discardIfCallerDies);
         services.startProxies(app);
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
@@ -213,11 +214,7 @@ public final class AppSession {
 
     private AppInstance createInstance(int number) {
         WireFaults wireFaults = state.calls.wireFaults;
-        KafkaGate gate = new KafkaGate(
-                call -> instances.all().get(number - 1).diesMeanwhile()
-                        ? Treatment.Plain.DISCARD
-                        : state.calls.treat(call),
-                wireFaults);
+        KafkaGate gate = new KafkaGate(state.calls, wireFaults);
         InstanceTraffic observer = new InstanceTraffic(
                 number, new TrafficContext(setup, traffic, topicRequests, wireFaults, offsets, output, history, gate));
         Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());

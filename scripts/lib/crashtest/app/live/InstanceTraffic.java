@@ -38,7 +38,7 @@ import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.ClientActivity;
 import scripts.lib.clients.witness.ResponseHandler;
 import scripts.lib.clients.witness.TrafficObserver;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.faults.wire.WireFaults;
 
@@ -374,7 +374,7 @@ final class InstanceTraffic implements TrafficObserver {
         context.history()
                 .accept(new Entry.Commit(instance, commit.group, new TreeMap<>(commit.offsets), Instant.now()));
         productiveAtNanos = System.nanoTime();
-        if (!context.gate().admits(KafkaCall.commit(instance), api, true)) {
+        if (!context.gate().admits(Call.kafkaCommit(instance), api, true)) {
             return HOLD;
         }
 

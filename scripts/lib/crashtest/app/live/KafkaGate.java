@@ -2,16 +2,16 @@ package scripts.lib.crashtest.app.live;
 
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.Interceptor;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaults;
 
 /** Treats the writes and the commits of one instance as the faults demand. */
-record KafkaGate(Function<KafkaCall, Treatment> policy, WireFaults wireFaults) {
+record KafkaGate(Interceptor policy, WireFaults wireFaults) {
     private static final WireFault.Schedule ONCE = new WireFault.Schedule(Duration.ZERO, null, 1, 1);
 
     /**
@@ -19,8 +19,8 @@ record KafkaGate(Function<KafkaCall, Treatment> policy, WireFaults wireFaults) {
      *
      * @param expectsResponse false for a write with acks=0
      */
-    boolean admits(KafkaCall call, ApiKeys api, boolean expectsResponse) {
-        Treatment treatment = policy.apply(call);
+    boolean admits(Call call, ApiKeys api, boolean expectsResponse) {
+        Treatment treatment = policy.treat(call);
         if (treatment instanceof Treatment.Hold hold) {
             hold.release().join();
         } else if (treatment instanceof Treatment.Fail fail && !expectsResponse) {
@@ -28,7 +28,8 @@ record KafkaGate(Function<KafkaCall, Treatment> policy, WireFaults wireFaults) {
                 hitNext(api, "drop " + api.name + " once", WireFault.Kind.DROP, null);
             }
         } else if (treatment instanceof Treatment.Fail) {
-            Errors error = call.isCommit() ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_ENOUGH_REPLICAS;
+            boolean isCommit = call.genericName().commitsOffsets();
+            Errors error = isCommit ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_ENOUGH_REPLICAS;
             hitNext(api, "refuse " + api.name + " with " + error + " once", WireFault.Kind.REFUSE, error);
         } else if (treatment instanceof Treatment.LoseResponse lose && expectsResponse) {
             lose.onLoss().run();

@@ -76,13 +76,8 @@ final class LiveInstances implements Instances {
                 .toList();
     }
 
-    /**
-     * Discards a container's calls to its dependencies once an aimed crash has hit it. Its requests to Kafka are
-     * checked earlier, because the commit that triggers the crash must still be delivered.
-     */
+    /** Discards a container's calls once an aimed crash has hit it. */
     Treatment discardIfCallerDies(Call call) {
-        boolean isDiscarded = !call.genericName().goesToKafka()
-                && instances.get(call.instance() - 1).diesMeanwhile();
-        return isDiscarded ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
+        return instances.get(call.instance() - 1).diesMeanwhile() ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
     }
 }

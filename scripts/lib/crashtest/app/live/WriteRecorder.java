@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.clients.witness.ResponseHandler;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Entry.WriteState;
 import scripts.lib.crashtest.input.AppRecord;
@@ -69,7 +69,7 @@ final class WriteRecorder implements ResponseHandler {
         List<Integer> inputs = outputPartitions.stream()
                 .flatMap(partition -> inputsByPartition.get(partition).stream())
                 .toList();
-        KafkaCall call = KafkaCall.write(instance, topics, outputPartitions, inputs);
+        Call call = Call.kafkaWrite(instance, topics, outputPartitions, inputs);
         isHeld = !context.gate().admits(call, ApiKeys.PRODUCE, expectsResponse());
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.crashtest.app.IdleTimer;
 import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
@@ -45,9 +46,9 @@ final class KafkaInjector implements Injector, RequestFault.Proxied, OwnRoles {
         sinceHit = new IdleTimer(stage.clock::nanoTime);
         stage.excuses.excuseWhile(this::isCountedFaultHitting);
         stage.excuses.doubtWhile(this::isEndlessFaultActive);
-        stage.calls.interceptKafka(call -> {
+        stage.calls.intercept(call -> {
             call.outputPartitions().forEach(writeGate::onWrite);
-            return true;
+            return Treatment.Plain.FORWARD;
         });
     }
 

@@ -84,7 +84,7 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
         boolean holdsWrites = request.kind() == AppChange.Kind.CRASH_WITH_WRITES_HELD;
         instance.prepareKill();
 
-        try (Hook hook = stage.calls.interceptKafka(trigger::allows)) {
+        try (Hook hook = stage.calls.intercept(trigger)) {
             if (!stage.waits.withinWorkingTime(timeout, trigger::hasFired)) {
                 hook.close();
             }

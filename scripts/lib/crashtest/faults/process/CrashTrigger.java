@@ -5,11 +5,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.app.Instance;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.Interceptor;
+import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.faults.model.AppChange;
 
 /** Aims a crash at a request of one instance. The proxy's threads call it, while the scenario awaits the result. */
-final class CrashTrigger {
+final class CrashTrigger implements Interceptor {
     private final AppChange.Kind kind;
     private final Instance instance;
     private final Set<Integer> heldInputs = ConcurrentHashMap.newKeySet();
@@ -21,9 +23,14 @@ final class CrashTrigger {
         this.instance = instance;
     }
 
-    /** Returns false if the request must be held. */
-    boolean allows(KafkaCall call) {
-        return call.instance() != instance.number() || !(call.isCommit() ? onCommit() : onWrite(call.inputs()));
+    @Override
+    public Treatment treat(Call call) {
+        if (call.instance() != instance.number() || !call.genericName().goesToKafka()) {
+            return Treatment.Plain.FORWARD;
+        }
+
+        boolean isHeld = call.genericName().commitsOffsets() ? onCommit() : onWrite(call.inputs());
+        return isHeld ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
     }
 
     /** Returns true if the Produce request must be held. */

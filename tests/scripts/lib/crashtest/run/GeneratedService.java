@@ -17,7 +17,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Calls;
-import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
@@ -160,7 +159,7 @@ final class GeneratedService implements ServiceLogic {
                 .accept(new Entry.Commit(
                         instance, "group", offsets, world.state().clock.now()));
 
-        Treatment treatment = proxy.treat(KafkaCall.commit(instance));
+        Treatment treatment = proxy.treat(Call.kafkaCommit(instance));
         lastCommit = deliveryOf(treatment);
         if (treatment == Treatment.Plain.FORWARD || SimulatedDatabase.losesResponse(treatment)) {
             IntStream.of(advanced).forEach(this::storeOffset);
@@ -262,7 +261,7 @@ final class GeneratedService implements ServiceLogic {
                 }
                 case DEAD_LETTER -> {
                     note(record -> record.deadLetters++);
-                    proxy.treat(KafkaCall.write(instance, List.of("in.DLT"), List.of(), inputs));
+                    proxy.treat(Call.kafkaWrite(instance, List.of("in.DLT"), List.of(), inputs));
                     recordWrite("in.DLT");
                     inputs.forEach(index -> world.output().store("in.DLT", index));
                     position = blueprint.calls().size();
@@ -294,13 +293,14 @@ final class GeneratedService implements ServiceLogic {
         private Treatment send(String label, String content) {
             boolean hasOtherHeaders = failedCall != null && blueprint.onError() == OnError.RETRY_WITH_OTHER_HEADERS;
             world.database().isUsed = true;
-            return proxy.treat(new Call(
-                    instance, "db", Optional.of(label), hasOtherHeaders ? "retry" : "", this, content, List.of()));
+            String detail = hasOtherHeaders ? "retry" : "";
+            return proxy.treat(
+                    new Call(instance, "db", Optional.of(label), detail, this, content, List.of(), List.of()));
         }
 
         private Treatment send(Operation operation) {
             if (operation == Operation.PUBLISH) {
-                return proxy.treat(KafkaCall.write(instance, List.of("out"), List.of(), inputs));
+                return proxy.treat(Call.kafkaWrite(instance, List.of("out"), List.of(), inputs));
             }
 
             boolean isChanged = operation == failedCall

@@ -29,7 +29,7 @@ final class SimulatedDatabase implements Server {
 
     /** The result is false if the client gets an error. The call may have had its effect all the same. */
     CompletableFuture<Boolean> call(int instance, String label, String content, Runnable effect) {
-        Call call = new Call(instance, name(), Optional.of(label), "", new Object(), content, List.of());
+        Call call = new Call(instance, name(), Optional.of(label), "", new Object(), content, List.of(), List.of());
         isUsed = true;
         boolean isForwarded = rules.stream()
                 .allMatch(rule -> rule.acceptsConnection() && rule.forwards(call) && !rule.discardsTraffic());

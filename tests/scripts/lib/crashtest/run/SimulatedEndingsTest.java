@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunState;
+import scripts.lib.crashtest.calls.Treatment;
 import support.Inputs;
 
 /** Covers runs that end early, applications that skip records at a restart, and faults with a count. */
@@ -84,7 +85,12 @@ class SimulatedEndingsTest {
         List<Boolean> excusedAtCalls = new ArrayList<>();
         design.service = (number, surroundings) -> {
             RunState state = surroundings.state();
-            state.calls.interceptKafka(call -> excusedAtCalls.add(state.excuses.isImpaired()));
+            state.calls.intercept(call -> {
+                if (call.genericName().goesToKafka()) {
+                    excusedAtCalls.add(state.excuses.isImpaired());
+                }
+                return Treatment.Plain.FORWARD;
+            });
             return new SimulatedService(number, design, surroundings);
         };
 

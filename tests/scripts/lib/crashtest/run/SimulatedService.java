@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.crashtest.app.RunState;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
@@ -300,7 +300,7 @@ final class SimulatedService implements ServiceLogic {
         kafka.writtenTopics.add(topic);
         kafka.writtenAtNanos = state.clock.nanoTime();
         Treatment treatment = state.calls.treat(
-                KafkaCall.write(number, List.of(topic), List.of(new TopicPartition(topic, 0)), List.of(index)));
+                Call.kafkaWrite(number, List.of(topic), List.of(new TopicPartition(topic, 0)), List.of(index)));
         if (treatment == Treatment.Plain.DISCARD) {
             recordWrite(topic, index, Entry.WriteState.UNACKNOWLEDGED);
             isBlocked = design.bug != Bug.DOES_NOT_WAIT;
@@ -348,7 +348,7 @@ final class SimulatedService implements ServiceLogic {
         }
 
         recordCommit(offsets);
-        Treatment treatment = state.calls.treat(KafkaCall.commit(number));
+        Treatment treatment = state.calls.treat(Call.kafkaCommit(number));
         isBlocked = treatment == Treatment.Plain.DISCARD;
         if (treatment instanceof Treatment.Hold hold) {
             // The group rejects this commit, because it has gone on without the instance.

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.clients.witness.ResponseHandler;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 
 /** Checks what the observer of an instance concludes from its requests. */
 class InstanceTrafficTest {
@@ -55,7 +55,7 @@ class InstanceTrafficTest {
         endTransaction(true).onResponse(new EndTxnResponseData());
         endTransaction(true);
 
-        assertEquals(Collections.nCopies(3, KafkaCall.commit(1)), session.calls);
+        assertEquals(Collections.nCopies(3, Call.kafkaCommit(1)), session.calls);
     }
 
     @Test

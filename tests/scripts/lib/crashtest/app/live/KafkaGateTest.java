@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.faults.wire.WireFaults;
 import scripts.lib.faults.wire.WireRequest;
@@ -18,7 +18,7 @@ import support.TestCluster;
 
 /** A write with acks=0 has no response, which could carry an error or be lost. */
 class KafkaGateTest {
-    private static final KafkaCall WRITE = KafkaCall.write(1, List.of("out"), List.of(), List.of(0));
+    private static final Call WRITE = Call.kafkaWrite(1, List.of("out"), List.of(), List.of(0));
 
     private final WireFaults faults = new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {}));
     private final AtomicBoolean isCalledBack = new AtomicBoolean();

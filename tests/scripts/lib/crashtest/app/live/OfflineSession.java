@@ -21,7 +21,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Endpoint;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.input.schema.RecordCodec;
@@ -36,7 +36,7 @@ final class OfflineSession {
     final AppSetup setup;
     final AppTraffic traffic = new AppTraffic();
     final TopicRequests topics = new TopicRequests(adminWithoutTopics());
-    final List<KafkaCall> calls = new ArrayList<>();
+    final List<Call> calls = new ArrayList<>();
     final AppServices services;
     final AppInstance instance;
     final OutputRecorder output;
@@ -92,7 +92,7 @@ final class OfflineSession {
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (admin, method, arguments) -> none);
     }
 
-    private Treatment forward(KafkaCall call) {
+    private Treatment forward(Call call) {
         calls.add(call);
         return Treatment.Plain.FORWARD;
     }

@@ -11,8 +11,8 @@ import scripts.lib.crashtest.calls.Call;
 
 class CallSequenceTest {
     private static Call call(String connection, String label, String content) {
-        return new Call(
-                1, "db", Optional.of(label).filter(text -> !text.isEmpty()), "", connection, content, List.of());
+        Optional<String> knownLabel = Optional.of(label).filter(text -> !text.isEmpty());
+        return new Call(1, "db", knownLabel, "", connection, content, List.of(), List.of());
     }
 
     private static Background backgroundOf(Call... calls) {
@@ -63,8 +63,8 @@ class CallSequenceTest {
 
     @Test
     void aCallWithAPollersLabelCountsIfItsWordsDiffer() {
-        Call poll = new Call(1, "cache", Optional.of("EVALSHA"), "poll", "one", "", List.of());
-        Call charge = new Call(1, "cache", Optional.of("EVALSHA"), "charge", "one", "", List.of());
+        Call poll = new Call(1, "cache", Optional.of("EVALSHA"), "poll", "one", "", List.of(), List.of());
+        Call charge = new Call(1, "cache", Optional.of("EVALSHA"), "charge", "one", "", List.of(), List.of());
         CallSequence sequence = sequenceFor42(poll);
 
         assertEquals(Optional.empty(), sequence.add(poll));

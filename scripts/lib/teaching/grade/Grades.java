@@ -157,7 +157,7 @@ public final class Grades {
 
     private static List<Entry> compare(List<Row> rows, Assignment assignment) {
         List<String> names = RunNames.derive(rows.stream().map(Row::path).toList());
-        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(
+        List<List<Remark>> duplicateRemarks = ComparedRun.compare(
                 names,
                 rows.stream().map(Row::submitter).toList(),
                 rows.stream().map(Row::run).toList());

@@ -8,7 +8,7 @@ import java.util.Set;
 import scripts.lib.core.os.ChecksumFile;
 
 /**
- * The evidence that {@link DuplicateDetector} uses to find copies and their source.
+ * The evidence that {@link ComparedRun} uses to find copies and their source.
  *
  * @param fileNames the run files that were submitted
  * @param signature the combined {@link FileSignature}, which is equal for identical submissions

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 
 /** Tests the detection of copied runs, and of runs that name another student. */
-class DuplicateDetectorTest {
+class ComparedRunTest {
     private static GradedRun run(String student, long firstFingerprint, long endFingerprint) {
         Set<Long> fingerprints =
                 LongStream.range(firstFingerprint, endFingerprint).boxed().collect(Collectors.toSet());
@@ -34,7 +34,7 @@ class DuplicateDetectorTest {
         List<Submitter> submitters = IntStream.range(0, names.size())
                 .mapToObj(i -> new Submitter(i, names.get(i), "", Optional.empty(), false))
                 .toList();
-        return DuplicateDetector.detect(names, submitters, List.of(runs));
+        return ComparedRun.compare(names, submitters, List.of(runs));
     }
 
     private static List<List<String>> remarkKeys(List<String> names, GradedRun... runs) {

@@ -6,18 +6,13 @@ import java.util.List;
 /**
  * A formatted number that is used to compare runs, such as the count of lost records or the longest stall.
  *
- * @param label follows the value, and agrees with it in number
  * @param heading names the figure in the same way for every run
  */
-record KeyFigure(String value, String label, String heading) {
+record KeyFigure(String value, String heading) {
     /** This count selects the general plural form in English and in Russian. */
     private static final long MANY = 5;
 
     private static final long MIN_COMPLETED_STALL_US = 1_000_000;
-
-    KeyFigure(String value, String label) {
-        this(value, label, label);
-    }
 
     /** Returns the run's record count followed by its longest stall. Figures that don't apply are omitted. */
     static List<KeyFigure> of(RunModel run, ReportTranslator translator) {
@@ -27,14 +22,10 @@ record KeyFigure(String value, String label, String heading) {
         CheckResults results = new CheckResults(run, translator);
         if (results.isDeliveryChecked()) {
             long lost = results.lostRecords();
-            figures.add(new KeyFigure(
-                    translator.number(lost),
-                    translator.translate("figure.lost", lost),
-                    translator.translate("figure.lost", MANY)));
+            figures.add(new KeyFigure(translator.number(lost), translator.translate("figure.lost", MANY)));
         } else if (acknowledged > 0) {
-            String label = translator.translate("figure.acknowledged", acknowledged);
-            figures.add(new KeyFigure(
-                    translator.number(acknowledged), label, translator.translate("figure.acknowledged", MANY)));
+            String value = translator.number(acknowledged);
+            figures.add(new KeyFigure(value, translator.translate("figure.acknowledged", MANY)));
         }
 
         if (run.timeline.nodeFaults().isEmpty() && !run.consumers.faults().isEmpty()) {
@@ -47,10 +38,6 @@ record KeyFigure(String value, String label, String heading) {
             figures.add(new KeyFigure(value, translator.translate("figure.write-stall")));
         }
         return figures;
-    }
-
-    StatusLine toStatusLine() {
-        return new StatusLine(Severity.NONE, value + " " + label);
     }
 
     /** Producers don't report stalls below a threshold, so only an upper bound is known if they reported none. */

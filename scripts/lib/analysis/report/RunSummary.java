@@ -41,9 +41,8 @@ record RunSummary(
         boolean isRunning = progress == RunProgress.RUNNING;
         Headline headline = isRunning ? Headline.pending(run, translator) : Headline.of(run, verdictFile, translator);
         List<Incident> incidents = Incidents.of(run, progress, translator);
-        List<KeyFigure> figures = KeyFigure.of(run, translator);
         List<String> impact = new ImpactSummary(incidents, translator).sentences();
-        List<StatusLine> extraLines = extraStatusLines(run, figures, translator);
+        List<StatusLine> extraLines = extraStatusLines(run, translator);
         boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
 
         return new RunSummary(
@@ -57,7 +56,7 @@ record RunSummary(
                 run.brokerSettings,
                 run.topicSettings,
                 headline.withDetails(impact, extraLines),
-                figures,
+                KeyFigure.of(run, translator),
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()),
                 run.evidence);
@@ -71,12 +70,11 @@ record RunSummary(
     }
 
     /** Returns the status lines that don't come from a check. */
-    private static List<StatusLine> extraStatusLines(
-            RunModel run, List<KeyFigure> figures, ReportTranslator translator) {
+    private static List<StatusLine> extraStatusLines(RunModel run, ReportTranslator translator) {
         List<StatusLine> lines = new ArrayList<>();
         if (!run.isChecked() && run.acks.count() > 0) {
-            KeyFigure acknowledgedRecords = figures.get(0);
-            lines.add(acknowledgedRecords.toStatusLine());
+            String label = translator.translate("figure.acknowledged", run.acks.count());
+            lines.add(new StatusLine(Severity.NONE, translator.number(run.acks.count()) + " " + label));
         }
 
         new FaultSummary(run, translator).statusLine().ifPresent(lines::add);

@@ -60,13 +60,10 @@ public record OutageSummary(OutageFindings findings, int width) {
     }
 
     private static OutageChart.Bar bar(String name, Gap stall) {
-        List<OutageChart.Segment> segments = segments(stall);
-        if (segments.isEmpty()) {
-            segments = List.of(new OutageChart.Segment("unknown", stall.ms() / MS_PER_SECOND));
-        }
-        return new OutageChart.Bar(name, segments, stall.ended());
+        return new OutageChart.Bar(name, segments(stall), stall.ended());
     }
 
+    /** The phases add up to the stall, so a stall with a length has at least one segment. */
     private static List<OutageChart.Segment> segments(Gap stall) {
         return stall.phases().ms().entrySet().stream()
                 .filter(phase -> phase.getValue() > 0)
@@ -79,13 +76,9 @@ public record OutageSummary(OutageFindings findings, int width) {
         lines.add(
                 MESSAGES.text("outages.remark", outage.number(), outage.fault().in(MESSAGES)));
 
-        longest(outage.partitions())
-                .flatMap(stall -> describePhases("Writes", stall))
-                .ifPresent(lines::add);
+        longest(outage.partitions()).ifPresent(stall -> lines.add(describePhases("Writes", stall)));
         for (GroupOutage group : outage.consumers()) {
-            longest(group.partitions())
-                    .flatMap(stall -> describePhases("Group " + group.group(), stall))
-                    .ifPresent(lines::add);
+            longest(group.partitions()).ifPresent(stall -> lines.add(describePhases("Group " + group.group(), stall)));
             if (group.lags().values().stream().anyMatch(lag -> lag.behind() && lag.drained() == null)) {
                 lines.add(INDENT + "Group " + group.group() + " never caught up with its backlog.");
             }
@@ -95,12 +88,12 @@ public record OutageSummary(OutageFindings findings, int width) {
         return lines;
     }
 
-    private static Optional<String> describePhases(String subject, Gap stall) {
+    private static String describePhases(String subject, Gap stall) {
         String phases = segments(stall).stream()
                 .map(segment -> MESSAGES.text("phase." + segment.phase()) + " "
                         + MESSAGES.text("outages.seconds", segment.seconds()))
                 .collect(Collectors.joining("; "));
-        return phases.isEmpty() ? Optional.empty() : Optional.of(INDENT + subject + ": " + phases);
+        return INDENT + subject + ": " + phases;
     }
 
     private List<String> wrap(List<String> lines) {

@@ -175,7 +175,6 @@ type Row<P> = P | string;
 interface Mark {
   t: number;
   node: number;
-  mode: string;
   /** True if the process keeps running during the fault. */
   isRunning?: boolean;
   isPowerLoss?: boolean;
@@ -232,7 +231,6 @@ interface LoadWindows {
 /** Percentiles and their milliseconds. */
 interface Curve {
   n: number;
-  avg: number;
   max: number;
   p: number[];
   ms: number[];

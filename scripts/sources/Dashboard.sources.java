@@ -1,8 +1,8 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES Report.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
+//SOURCES RunLock.sources.java
+//SOURCES NodeControl.sources.java
 //SOURCES ../FindController.java
-//SOURCES ../KillNode.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java
@@ -11,11 +11,7 @@
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
-//SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/MinIsrSetting.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java
-//SOURCES ../lib/core/events/RestoredEvent.java
-//SOURCES ../lib/core/os/RunLock.java

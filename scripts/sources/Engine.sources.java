@@ -1,12 +1,11 @@
 // Generated for scripts/lib/experiments/engine/Engine.java by './jbang format'. Do not edit.
 //SOURCES PowerOff.sources.java
+//SOURCES ExperimentCluster.sources.java
 //SOURCES Outage.sources.java
 //SOURCES ProbeCluster.sources.java
 //SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties
 //FILES engine-messages_ru.properties=../lib/experiments/engine/engine-messages_ru.properties
-//FILES experiment-messages.properties=../lib/cluster/runtime/experiment-messages.properties
-//FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt
 //FILES scenarios/classic-small.txt=../lib/experiments/scenario/builtin/classic-small.txt
@@ -42,13 +41,9 @@
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
-//SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
-//SOURCES ../lib/cluster/runtime/ExperimentCluster.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/ByteSize.java
-//SOURCES ../lib/core/cli/ClusterNodes.java
-//SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java

@@ -1,18 +1,10 @@
 // Generated for scripts/lib/experiments/explore/Exploration.java by './jbang format'. Do not edit.
 //SOURCES ReportPage.sources.java
 //SOURCES EmbeddedCluster.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
-//FILES experiment-messages.properties=../lib/cluster/runtime/experiment-messages.properties
-//FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
+//SOURCES ExperimentCluster.sources.java
 //FILES explore-messages.properties=../lib/experiments/explore/explore-messages.properties
 //FILES explore-messages_ru.properties=../lib/experiments/explore/explore-messages_ru.properties
-//SOURCES ../KillNode.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
-//SOURCES ../lib/cluster/runtime/ClusterRoles.java
-//SOURCES ../lib/cluster/runtime/ExperimentCluster.java
-//SOURCES ../lib/cluster/runtime/NodeControl.java
-//SOURCES ../lib/core/cli/ClusterNodes.java
-//SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/RepeatCommand.java
 //SOURCES ../lib/core/os/LivePrograms.java

@@ -41,7 +41,6 @@
 //SOURCES ../lib/crashtest/calls/Calls.java
 //SOURCES ../lib/crashtest/calls/Hook.java
 //SOURCES ../lib/crashtest/calls/Interceptor.java
-//SOURCES ../lib/crashtest/calls/KafkaCall.java
 //SOURCES ../lib/crashtest/calls/Server.java
 //SOURCES ../lib/crashtest/calls/TrafficRule.java
 //SOURCES ../lib/crashtest/calls/Treatment.java

@@ -1,11 +1,9 @@
 // Generated for scripts/lib/faults/timeline/FaultTimeline.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES Messages.sources.java
 //FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
 //FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //SOURCES ../lib/cluster/network/Link.java
-//SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/NodeName.java
-//SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/faults/model/ActiveFault.java
 //SOURCES ../lib/faults/model/AppChange.java

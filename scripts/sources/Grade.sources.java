@@ -18,9 +18,9 @@
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java
 //SOURCES ../lib/teaching/grade/Assignment.java
+//SOURCES ../lib/teaching/grade/ComparedRun.java
 //SOURCES ../lib/teaching/grade/CourseSystem.java
 //SOURCES ../lib/teaching/grade/DiskFile.java
-//SOURCES ../lib/teaching/grade/DuplicateDetector.java
 //SOURCES ../lib/teaching/grade/EarlierReport.java
 //SOURCES ../lib/teaching/grade/EventSummary.java
 //SOURCES ../lib/teaching/grade/FaultComparison.java

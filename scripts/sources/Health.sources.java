@@ -1,5 +1,5 @@
 // Generated for scripts/Health.java by './jbang format'. Do not edit.
-//SOURCES OwnFiles.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
@@ -34,7 +34,6 @@
 //SOURCES ../lib/cluster/health/RestartForecast.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/ImpactModel.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/MinIsrCap.java
@@ -44,6 +43,3 @@
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/Voters.java
 //SOURCES ../lib/core/events/EventFields.java
-//SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/os/RunLock.java

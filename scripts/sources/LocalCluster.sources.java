@@ -1,5 +1,5 @@
 // Generated for scripts/lib/cluster/embedded/LocalCluster.java by './jbang format'. Do not edit.
-//SOURCES OwnFiles.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
@@ -29,12 +29,8 @@
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/Tap.java
 //SOURCES ../lib/core/cli/Await.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
-//SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/os/RunLock.java

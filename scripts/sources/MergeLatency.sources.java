@@ -1,11 +1,9 @@
 // Generated for scripts/MergeLatency.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES Messages.sources.java
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //SOURCES ../lib/analysis/report/LatencyFile.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/core/cli/FormerOptions.java
-//SOURCES ../lib/core/cli/Messages.java
-//SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java

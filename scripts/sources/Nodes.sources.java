@@ -1,19 +1,11 @@
 // Generated for scripts/Nodes.java by './jbang format'. Do not edit.
-//SOURCES OwnFiles.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
-//SOURCES ../KillNode.java
+//SOURCES RunLock.sources.java
+//SOURCES NodeControl.sources.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/cluster/network/LinkRouting.java
 //SOURCES ../lib/cluster/network/LinkRules.java
-//SOURCES ../lib/cluster/runtime/NodeControl.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/TextTable.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
-//SOURCES ../lib/core/events/RestoredEvent.java
-//SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/os/RunLock.java

@@ -1,11 +1,7 @@
 // Generated for scripts/PowerOff.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
-//SOURCES ../KillNode.java
-//SOURCES ../lib/cluster/runtime/NodeControl.java
+//SOURCES NodeControl.sources.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/events/FaultEvent.java
-//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/faults/power/CutOptions.java
 //SOURCES ../lib/faults/power/DiskCut.java
 //SOURCES ../lib/faults/power/DyingNode.java

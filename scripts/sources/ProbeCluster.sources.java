@@ -1,5 +1,5 @@
 // Generated for scripts/ProbeCluster.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES Messages.sources.java
 //FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
 //FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties
 //SOURCES ../lib/cluster/probe/Probe.java
@@ -11,7 +11,5 @@
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
 //SOURCES ../lib/core/cli/Daemons.java
-//SOURCES ../lib/core/cli/Messages.java
-//SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/Voters.java
 //SOURCES ../lib/core/events/EventFields.java

@@ -1,5 +1,6 @@
 // Generated for scripts/lib/checks/replicas/ReplicaCheck.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
+//SOURCES Verdict.sources.java
 //SOURCES ../lib/checks/log/NodeConnection.java
 //SOURCES ../lib/checks/replicas/BatchChecksum.java
 //SOURCES ../lib/checks/replicas/CompactedComparison.java
@@ -17,15 +18,11 @@
 //SOURCES ../lib/checks/replicas/ReplicaQuery.java
 //SOURCES ../lib/checks/replicas/ReplicaSource.java
 //SOURCES ../lib/checks/replicas/ReplicaVerdict.java
-//SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
-//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
-//SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/util/Checksum.java

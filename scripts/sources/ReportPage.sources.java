@@ -1,5 +1,6 @@
 // Generated for scripts/lib/analysis/report/ReportPage.java by './jbang format'. Do not edit.
 //SOURCES OutageAnalysis.sources.java
+//SOURCES Verdict.sources.java
 //SOURCES OwnFiles.sources.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
@@ -97,11 +98,7 @@
 //SOURCES ../lib/checks/processing/ProcessingAnomaly.java
 //SOURCES ../lib/checks/transactions/TransactionAnomaly.java
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
-//SOURCES ../lib/checks/verdict/Findings.java
-//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
-//SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
-//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/os/ChecksumFile.java

@@ -1,5 +1,5 @@
 // Generated for scripts/lib/checks/log/TopicReader.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES Verdict.sources.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/LogCheck.java
 //SOURCES ../lib/checks/log/LogConsumer.java
@@ -9,12 +9,7 @@
 //SOURCES ../lib/checks/log/TopicQuery.java
 //SOURCES ../lib/checks/log/TopicReader.java
 //SOURCES ../lib/checks/log/TopicSource.java
-//SOURCES ../lib/checks/verdict/Findings.java
-//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
-//SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/core/cli/TextTable.java
-//SOURCES ../lib/core/events/EventFields.java

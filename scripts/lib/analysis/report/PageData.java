@@ -203,7 +203,7 @@ public final class PageData {
         page.put(
                 "restored",
                 run.timeline.restorations().stream()
-                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node()))
+                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
                         .toList());
         if (run.marksLeftOut > 0) {
             summedUp.add(ReportTranslator.Text.of("note.omitted-faults", run.marksLeftOut));
@@ -216,6 +216,7 @@ public final class PageData {
         return Map.of(
                 "t", run.seconds(fault.at()),
                 "node", fault.node(),
+                "mode", FaultCosts.modeOf(fault),
                 "isRunning", fault.kind().isPresent() && !fault.endsProcess(),
                 "isPowerLoss", fault.has(Effect.POWER_LOSS));
     }
@@ -252,6 +253,7 @@ public final class PageData {
         }
         Map<String, Object> curve = new LinkedHashMap<>();
         curve.put("n", us.getTotalCount());
+        curve.put("avg", us.getMean() / 1e3);
         curve.put("max", us.getMaxValue() / 1e3);
         curve.put("p", percentiles);
         curve.put("ms", milliseconds);

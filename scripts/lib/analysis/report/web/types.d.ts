@@ -175,6 +175,7 @@ type Row<P> = P | string;
 interface Mark {
   t: number;
   node: number;
+  mode: string;
   /** True if the process keeps running during the fault. */
   isRunning?: boolean;
   isPowerLoss?: boolean;
@@ -231,6 +232,7 @@ interface LoadWindows {
 /** Percentiles and their milliseconds. */
 interface Curve {
   n: number;
+  avg: number;
   max: number;
   p: number[];
   ms: number[];

@@ -109,7 +109,8 @@ public class ReportTest {
         assertEquals(List.of(6, 4, 6), map(run.get("isr")).get("inSync"));
         assertEquals(List.of(List.of(9.85, 15.5)), run.get("gaps"));
         assertEquals(
-                List.of(Map.of("t", 10.0, "node", 1, "isRunning", false, "isPowerLoss", false)), run.get("faults"));
+                List.of(Map.of("t", 10.0, "node", 1, "mode", "kill", "isRunning", false, "isPowerLoss", false)),
+                run.get("faults"));
         assertEquals("pass", map(run.get("verdict")).get("verdict"));
         assertEquals(
                 List.of(3.0, 2.0, 1000.0),

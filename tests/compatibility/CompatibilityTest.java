@@ -37,7 +37,7 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     /** After a release, update this commit and remove the entries from the list of intended differences. */
-    private static final String LATEST_RELEASE = "61cc1655";
+    private static final String LATEST_RELEASE = "18f7ec89";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 

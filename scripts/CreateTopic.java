@@ -15,6 +15,10 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -22,6 +26,7 @@ import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
@@ -51,19 +56,24 @@ import picocli.CommandLine.TypeConversionException;
  * It returns as soon as the topic is in the controller's log, but the brokers learn of the topic later. This script
  * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
  * doesn't get an UnknownTopicOrPartitionException.
+ *
+ * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
  */
 @Command(
         name = "create-topic",
         header = {
-            "  ./jbang create-topic test_topic critical_data",
-            "  ./jbang create-topic --create --topic orders --partitions 12 \\",
-            "      --replication-factor 3 --config min.insync.replicas=2"
+            "./jbang create-topic test_topic critical_data",
+            "./jbang create-topic --create --topic orders --partitions 12 \\",
+            "    --replication-factor 3 --config min.insync.replicas=2"
         },
         description = "Creates topics and waits until every partition has a leader and all of its replicas are in"
                 + " sync. It then prints the leader and the replicas of each partition. The options are the same as for"
                 + " kafka-topics --create.")
 public class CreateTopic implements Callable<Integer> {
-    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics to create (default: test_topic).")
+    @Parameters(
+            paramLabel = "TOPIC",
+            arity = "0..*",
+            description = "The topics to create (default: test_topic). Use - to read their names from stdin.")
     Set<String> topicArguments = new LinkedHashSet<>();
 
     @Option(
@@ -74,13 +84,16 @@ public class CreateTopic implements Callable<Integer> {
             description = "The topics to create. This option is an alternative to the TOPIC argument.")
     Set<String> topicOption = new LinkedHashSet<>();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions per topic (default: 8).")
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "The number of partitions per topic (default: 8). Use -1 for the broker's default.")
     Integer partitions;
 
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "The number of replicas per partition (default: 3).")
+            description = "The number of replicas per partition (default: 3). Use -1 for the broker's default.")
     Short replicationFactor;
 
     @Option(
@@ -102,6 +115,9 @@ public class CreateTopic implements Callable<Integer> {
             description = "Accept an existing topic if it has the partitions, replicas and configurations that you"
                     + " specified. Options that you leave out aren't compared.")
     boolean ifNotExists;
+
+    @Option(names = "--dry-run", description = "Let the cluster validate the topics, but create nothing.")
+    boolean dryRun;
 
     @Option(names = "--create", description = "Has no effect. It lets you reuse the arguments of kafka-topics.")
     boolean create;
@@ -125,8 +141,10 @@ public class CreateTopic implements Callable<Integer> {
     @Mixin
     Output output = new Output();
 
+    private final List<String> emptyArgumentFiles = new ArrayList<>();
+
     public static void main(String... args) {
-        System.exit(run(Output.STDOUT, Output.STDERR, args));
+        System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
     public static int run(PrintWriter out, PrintWriter err, String... args) {
@@ -136,6 +154,7 @@ public class CreateTopic implements Callable<Integer> {
     Runner runner() {
         Runner runner = new Runner(this, output, connection);
         Numbers.registerConverters(runner.commandLine);
+        runner.onEmptyArgumentFile(emptyArgumentFiles::add);
         return runner;
     }
 
@@ -144,12 +163,20 @@ public class CreateTopic implements Callable<Integer> {
         Settings settings = settings();
         Clients clients = connection.resolve(output::say);
         connection.announceCluster(output::say);
+        output.requireWritableEvents();
 
         Report report = new Report();
         try (Admin admin = clients.admin(Map.of())) {
-            new Creator(admin, clients.protocol(), settings, report).create();
+            Creator creator = new Creator(admin, clients, settings, report);
+            if (dryRun) {
+                creator.validate();
+                output.say("Nothing was done.");
+            } else {
+                creator.create();
+            }
         } catch (InterruptedException e) {
-            throw new Exit(INTERRUPTED, "Interrupted. That doesn't cancel the request to create the topics.");
+            String caveat = dryRun ? "" : " That doesn't cancel the request to create the topics.";
+            throw new Exit(INTERRUPTED, "Interrupted." + caveat);
         } finally {
             report.printTable(settings.topics);
         }
@@ -163,15 +190,17 @@ public class CreateTopic implements Callable<Integer> {
     /** Creates topics with one request, and waits for each in turn. The timeout applies to each topic. */
     public static final class Creator {
         /** A request may hang on a paused broker. When it is repeated, the client chooses another broker. */
-        private static final int MAX_ATTEMPT_MS = 4_000;
+        private static final int FIRST_ATTEMPT_MS = 4_000;
 
         private static final int MIN_ATTEMPT_MS = 200;
         private static final int RETRY_INTERVAL_MS = 50;
         private static final int PROBE_TIMEOUT_MS = 1_000;
         private static final int BROKER_LIST_TIMEOUT_MS = 2_000;
+        private static final int MAX_LISTED = 8;
 
         private final Admin admin;
         private final String protocol;
+        private final RoundTrip roundTrip;
         private final long timeoutMs;
         private final Settings settings;
         private final Listener listener;
@@ -179,33 +208,65 @@ public class CreateTopic implements Callable<Integer> {
         /** The topics that exist, but aren't known to be in sync yet. */
         private final Map<String, Origin> pending = new LinkedHashMap<>();
 
+        private final List<RuntimeException> failures = new ArrayList<>();
+
+        /** If Kafka refuses a whole request, it gives the same reason for each topic. */
+        private final Map<String, List<String>> refusedTopicsByReason = new LinkedHashMap<>();
+
         private final Map<Node, Boolean> probedFollowers = new HashMap<>();
         private final long startNanos = System.nanoTime();
         private long deadlineMs;
+        private long longestAttemptMs;
+        private boolean validatesOnly;
 
-        public Creator(Admin admin, String securityProtocol, Settings settings, Listener listener) {
+        public Creator(Admin admin, Clients clients, Settings settings, Listener listener) throws InterruptedException {
             this.admin = admin;
-            this.protocol = securityProtocol;
+            this.protocol = clients.protocol();
+            this.roundTrip = clients.measureRoundTrip();
             this.timeoutMs = settings.timeout.toMillis();
             this.settings = settings;
             this.listener = listener;
+            longestAttemptMs = roundTrip.forHandshakeMs(FIRST_ATTEMPT_MS);
         }
 
         /** If the cluster rejects some of the topics, this fails only after it has completed the others. */
         public List<ReadyTopic> create() throws InterruptedException {
-            // The controller may need a long time for many topics.
-            long requestMs = settings.topics.size() == 1 ? Math.min(timeoutMs, MAX_ATTEMPT_MS) : timeoutMs;
-            var responses = requestCreation(settings.topics, (int) requestMs);
+            requestAll();
 
-            List<RuntimeException> failures = new ArrayList<>();
+            List<ReadyTopic> ready = List.of();
+            try {
+                ready = awaitAll();
+            } catch (Exit | KafkaException e) {
+                failures.add(0, e);
+            }
+            throwFirstFailure();
+            return ready;
+        }
+
+        /** Fails as {@link #create} would if the cluster rejects a topic, but changes nothing. */
+        public void validate() throws InterruptedException {
+            validatesOnly = true;
+            requestAll();
+            throwFirstFailure();
+        }
+
+        private void requestAll() throws InterruptedException {
+            // The controller may need a long time for many topics.
+            long requestMs = settings.topics.size() == 1 ? Math.min(timeoutMs, longestAttemptMs) : timeoutMs;
+            CreateTopicsResult responses = requestCreation(settings.topics, (int) requestMs);
+
             for (String topic : settings.topics) {
                 deadlineMs = elapsedMs() + timeoutMs;
                 try {
-                    Origin origin = awaitCreation(topic, responses.get(topic));
+                    Origin origin = awaitCreation(topic, responses);
                     if (origin != Origin.CREATED) {
                         checkExisting(topic, origin);
                     }
                     pending.put(topic, origin);
+                } catch (PolicyViolationException e) {
+                    refusedTopicsByReason
+                            .computeIfAbsent(e.getMessage(), reason -> new ArrayList<>())
+                            .add(topic);
                 } catch (Exit | KafkaException e) {
                     if (!(e instanceof Exit exit) || exit.code == NO_CONTROLLER) {
                         // The remaining topics would fail for the same reason.
@@ -215,7 +276,17 @@ public class CreateTopic implements Callable<Integer> {
                     failures.add(e);
                 }
             }
+            refusedTopicsByReason.forEach((reason, topics) -> failures.add(refused(topics, reason)));
+        }
 
+        private void throwFirstFailure() {
+            if (!failures.isEmpty()) {
+                failures.stream().skip(1).forEach(listener::onFurtherRejection);
+                throw failures.get(0);
+            }
+        }
+
+        private List<ReadyTopic> awaitAll() throws InterruptedException {
             List<ReadyTopic> ready = new ArrayList<>();
             for (String name : List.copyOf(pending.keySet())) {
                 List<TopicPartitionInfo> found = awaitInSync(name);
@@ -225,30 +296,28 @@ public class CreateTopic implements Callable<Integer> {
                 listener.onReady(topic);
                 deadlineMs = elapsedMs() + timeoutMs;
             }
-
-            if (!failures.isEmpty()) {
-                failures.stream().skip(1).forEach(listener::onFurtherRejection);
-                throw failures.get(0);
-            }
             return ready;
         }
 
-        private Map<String, KafkaFuture<Void>> requestCreation(List<String> names, int requestMs) {
+        private CreateTopicsResult requestCreation(List<String> names, int requestMs) {
             var topics = names.stream().map(settings.layout::toNewTopic).toList();
-            var options = new CreateTopicsOptions().timeoutMs(requestMs);
-            return admin.createTopics(topics, options).values();
+            return admin.createTopics(
+                    topics, new CreateTopicsOptions().timeoutMs(requestMs).validateOnly(validatesOnly));
         }
 
-        private Origin awaitCreation(String topic, KafkaFuture<Void> firstResponse) throws InterruptedException {
-            KafkaFuture<Void> response = firstResponse;
+        private Origin awaitCreation(String topic, CreateTopicsResult firstResponse) throws InterruptedException {
+            CreateTopicsResult response = firstResponse;
             for (int attempt = 1; ; attempt++) {
                 try {
-                    get(response);
+                    get(response.values().get(topic));
+                    if (validatesOnly) {
+                        listener.onValid(planOf(topic, response));
+                    }
                     return Origin.CREATED;
                 } catch (TopicExistsException e) {
-                    return attempt == 1 ? Origin.EXISTED : Origin.UNKNOWN;
+                    return attempt == 1 || validatesOnly ? Origin.EXISTED : Origin.UNKNOWN;
                 } catch (InvalidReplicationFactorException e) {
-                    throw tooFewBrokers(topic, brokersOrThrow(e));
+                    throw cannotPlaceReplicas(topic, e);
                 } catch (AuthorizationException e) {
                     String advice = ". Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
                     throw new Exit(FAILED, "The principal isn't authorized to create topic " + topic + advice);
@@ -261,8 +330,29 @@ public class CreateTopic implements Callable<Integer> {
                     throw new Exit(USAGE, "Cannot create topic " + topic + ": " + e.getMessage());
                 } catch (RetriableException e) {
                     requireController(topic, attempt, e);
-                    response = requestCreation(List.of(topic), attemptMs()).get(topic);
+                    if (attempt > 1) {
+                        extendAttemptsAfter(e);
+                    }
+                    response = requestCreation(List.of(topic), attemptMs());
                 }
+            }
+        }
+
+        /** Kafka reveals the defaults that it has applied only to a principal with DESCRIBE_CONFIGS. */
+        private TopicPlan planOf(String topic, CreateTopicsResult response) throws InterruptedException {
+            try {
+                return new TopicPlan(
+                        topic, false, get(response.numPartitions(topic)), get(response.replicationFactor(topic)));
+            } catch (AuthorizationException | UnsupportedVersionException e) {
+                List<List<Integer>> assignment = settings.layout.assignment;
+                NewTopic requested = settings.layout.toNewTopic(topic);
+                return assignment.isEmpty()
+                        ? new TopicPlan(topic, false, requested.numPartitions(), requested.replicationFactor())
+                        : new TopicPlan(
+                                topic,
+                                false,
+                                assignment.size(),
+                                assignment.get(0).size());
             }
         }
 
@@ -272,7 +362,7 @@ public class CreateTopic implements Callable<Integer> {
             List<Integer> down = List.of();
             String problem = "Its layout keeps changing.";
             // The first request is short, so that a leader that has just died is reported soon.
-            int leaderTimeoutMs = Math.min(PROBE_TIMEOUT_MS, attemptMs());
+            int leaderTimeoutMs = Math.min(roundTrip.forHandshakeMs(PROBE_TIMEOUT_MS), attemptMs());
             do {
                 try {
                     partitions = describe(topic);
@@ -288,6 +378,7 @@ public class CreateTopic implements Callable<Integer> {
                     }
                     String silentLeader = "The metadata shows a full ISR, but not every leader is responding.";
                     problem = partitions.isEmpty() ? e.getMessage() : silentLeader;
+                    extendAttemptsAfter(e);
                 }
 
                 if (down.isEmpty()) {
@@ -359,6 +450,13 @@ public class CreateTopic implements Callable<Integer> {
             if (origin == Origin.EXISTED && !settings.acceptsExisting) {
                 throw new Exit(FAILED, exists + ". Pass --if-not-exists to accept an existing topic.");
             }
+            if (validatesOnly) {
+                listener.onValid(new TopicPlan(
+                        topic,
+                        true,
+                        partitions.size(),
+                        partitions.get(0).replicas.size()));
+            }
         }
 
         /** Gives up at the timeout, or if most nodes are silent after a second attempt. */
@@ -380,37 +478,55 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        private Exit tooFewBrokers(String topic, List<Node> brokers) {
+        private static Exit refused(List<String> topics, String reason) {
+            String names = (topics.size() == 1 ? "topic " : "topics ") + Phrases.firstOf(topics, MAX_LISTED);
+            boolean isTooLarge = String.valueOf(reason).matches("(?i).*(excessively large|too many partitions).*");
+            String advice = isTooLarge ? " Create fewer topics or partitions at a time." : "";
+            return new Exit(FAILED, "Cannot create " + names + ": " + reason + advice);
+        }
+
+        /** There may be enough brokers, for example if their log directories are cordoned. */
+        private Exit cannotPlaceReplicas(String topic, InvalidReplicationFactorException e)
+                throws InterruptedException {
+            List<Node> brokers = brokersOrThrow(e);
             short factor = settings.layout.toNewTopic(topic).replicationFactor();
+            if (factor <= brokers.size()) {
+                return refused(List.of(topic), e.getMessage());
+            }
+
             String count = brokers.size() == 1 ? "1 broker is" : brokers.size() + " brokers are";
             String reason = brokers.stream()
                     .map(node -> node.id() + (node.isFenced() ? " fenced" : ""))
                     .collect(joining(", ", count + " registered (", ")."));
             String problem = "Cannot create topic " + topic + " with replication factor " + factor;
-            return new Exit(FAILED, problem + ": " + reason);
+            return new Exit(
+                    FAILED,
+                    problem + ": " + reason + " Use --replication-factor " + brokers.size()
+                            + ", or add brokers. Kafka's reason: " + e.getMessage());
         }
 
         private Exit notInSync(String topic, List<TopicPartitionInfo> partitions, String otherProblem) {
-            String behind = partitions.stream()
+            List<String> behind = partitions.stream()
                     .map(Partition::of)
                     .filter(partition -> !partition.hasFullIsr())
                     .map(Partition::describe)
-                    .collect(joining(", "));
-            String reason = behind.isEmpty() ? otherProblem : "It is waiting for " + behind + ".";
+                    .toList();
+            String reason =
+                    behind.isEmpty() ? otherProblem : "It is waiting for " + Phrases.firstOf(behind, MAX_LISTED) + ".";
             return new Exit(MISSED, "Topic " + topic + " still isn't in sync after " + timeoutMs + " ms. " + reason);
         }
 
         /** If not even the brokers can be listed, the original error is the best explanation. */
         private List<Node> brokersOrThrow(ApiException original) throws InterruptedException {
             try {
-                return ClusterNodes.brokers(admin, BROKER_LIST_TIMEOUT_MS);
+                return ClusterNodes.brokers(admin, roundTrip.forHandshakeMs(BROKER_LIST_TIMEOUT_MS));
             } catch (ExecutionException e) {
                 throw original;
             }
         }
 
         private boolean responds(Node node) {
-            return Endpoint.responds(node, PROBE_TIMEOUT_MS, protocol);
+            return Endpoint.responds(node, roundTrip.forRequestMs(PROBE_TIMEOUT_MS), protocol);
         }
 
         /** Repeats a request until the deadline, because a broker may not know the topic yet, or may not respond. */
@@ -422,6 +538,7 @@ public class CreateTopic implements Callable<Integer> {
                     if (isLate()) {
                         throw e;
                     }
+                    extendAttemptsAfter(e);
                     Thread.sleep(RETRY_INTERVAL_MS);
                 }
             }
@@ -444,7 +561,14 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         private int attemptMs() {
-            return (int) Math.max(MIN_ATTEMPT_MS, Math.min(deadlineMs - elapsedMs(), MAX_ATTEMPT_MS));
+            return (int) Math.max(MIN_ATTEMPT_MS, Math.min(deadlineMs - elapsedMs(), longestAttemptMs));
+        }
+
+        /** A busy cluster may need more time than an attempt has had so far. */
+        private void extendAttemptsAfter(RetriableException e) {
+            if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
+                longestAttemptMs = Math.min(longestAttemptMs * 3 / 2, timeoutMs);
+            }
         }
     }
 
@@ -522,6 +646,9 @@ public class CreateTopic implements Callable<Integer> {
     public interface Listener {
         void onReady(ReadyTopic topic);
 
+        /** A validation reports each acceptable topic here. */
+        default void onValid(TopicPlan topic) {}
+
         /** The topics exist, but their replicas on these brokers aren't available. */
         default void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {}
 
@@ -535,6 +662,9 @@ public class CreateTopic implements Callable<Integer> {
         EXISTED,
         UNKNOWN
     }
+
+    /** The result of a dry run. A count of -1 is a default that the broker doesn't reveal. */
+    public record TopicPlan(String topic, boolean exists, int partitions, int replicationFactor) {}
 
     public record ReadyTopic(
             String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {}
@@ -565,22 +695,55 @@ public class CreateTopic implements Callable<Integer> {
         }
         if (inspects) {
             String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
-                    + " './jbang watch-isr --once' to list the topics and count their in-sync replicas.";
+                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
             throw new Exit(USAGE, scope + advice);
         }
 
+        requireCount("--partitions", partitions);
+        requireCount("--replication-factor", replicationFactor);
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        var layout = new Layout(
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+        return new Settings(topicNames(), layout, ifNotExists, connection.timeout);
+    }
+
+    private static void requireCount(String option, Number count) {
+        if (count != null && count.intValue() < 1 && count.intValue() != -1) {
+            throw new Exit(USAGE, option + " must be at least 1, or -1 for the broker's default.");
+        }
+    }
+
+    private List<String> topicNames() {
         Set<String> named = topicArguments.isEmpty() ? topicOption : topicArguments;
+        topicArguments.forEach(CreateTopic::rejectStrayArgument);
         if (!topicOption.isEmpty() && !topicOption.equals(named)) {
             String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
                     + String.join(", ", topicOption) + ")";
             throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
         }
+        if (named.isEmpty() && emptyArgumentFiles.isEmpty()) {
+            return List.of("test_topic");
+        }
 
-        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
-        var layout = new Layout(
-                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
-        List<String> topics = named.isEmpty() ? List.of("test_topic") : List.copyOf(named);
-        return new Settings(topics, layout, ifNotExists, connection.timeout);
+        List<String> names = InputParser.expandStdin(named).stream().distinct().toList();
+        if (names.isEmpty()) {
+            String source = named.isEmpty() ? emptyArgumentFiles.get(0) : "stdin";
+            throw new Exit(USAGE, "No topic was named, because " + source + " is empty. Nothing was created.");
+        }
+        names.forEach(CreateTopic::rejectStrayArgument);
+        return names;
+    }
+
+    /** Such an argument wasn't meant as a topic, so the real topics would be created with the wrong settings. */
+    private static void rejectStrayArgument(String argument) {
+        String problem = "'" + argument + "' isn't a topic name, so nothing was created. ";
+        if (argument.contains("=")) {
+            throw new Exit(USAGE, problem + "Repeat --config for each setting.");
+        } else if (argument.startsWith("@")) {
+            throw new Exit(USAGE, problem + "The file " + argument.substring(1) + " can't be read.");
+        } else if (argument.isBlank() || argument.matches("[\\p{Pd}&&[^-]].*")) {
+            throw new Exit(USAGE, problem + "Check the command for an empty variable or a typographic dash.");
+        }
     }
 
     private List<List<Integer>> parseAssignment() {
@@ -628,12 +791,24 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         @Override
+        public void onValid(TopicPlan topic) {
+            String layout = "partitions: " + countOrDefault(topic.partitions) + ", replication factor: "
+                    + countOrDefault(topic.replicationFactor);
+            output.printSentence(
+                    (topic.exists ? "Found topic " : "Would create topic ") + topic.topic + " (" + layout + ").");
+            output.emit("topic-plan", topic);
+        }
+
+        private static String countOrDefault(int count) {
+            return count < 0 ? "the broker's default" : String.valueOf(count);
+        }
+
+        @Override
         public void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {
             topics.forEach((name, origin) -> output.say(outcome(name, origin) + "."));
             output.say("Waiting for the replicas on %s, which can't be reached.", nodeList(brokers));
 
-            String addresses = connection.bootstrapServer;
-            if (LabCluster.owns(addresses) || LabCluster.addresses().contains(addresses)) {
+            if (LabCluster.isAt(connection.bootstrapServer)) {
                 output.say("To bring them back, run: ./jbang start-node "
                         + commas(brokers).replace(',', ' '));
             } else {
@@ -717,6 +892,7 @@ public class CreateTopic implements Callable<Integer> {
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
         private static final int PROBE_TIMEOUT_MS = 1_500;
+        private static final int MAX_ROUND_TRIP_MS = 5_000;
 
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
@@ -724,6 +900,21 @@ public class CreateTopic implements Callable<Integer> {
 
         public String protocol() {
             return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        public int timeoutMs() {
+            return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        }
+
+        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
+        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
+            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
+            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
+        }
+
+        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
+        public RoundTrip measureRoundTrip() throws InterruptedException {
+            return findRoundTrip().orElse(new RoundTrip(0));
         }
 
         /** Returns a copy of the client properties with the overrides applied. */
@@ -748,6 +939,11 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
+                found = probePatiently(found);
+            }
+
             if (found.containsKey(Endpoint.USABLE)) {
                 return found.get(Endpoint.USABLE);
             }
@@ -759,6 +955,45 @@ public class CreateTopic implements Callable<Integer> {
 
             var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
             throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
+        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
+            Map<Endpoint.State, String> found = firstResult;
+            long attemptMs = PROBE_TIMEOUT_MS;
+            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
+                long startNanos = System.nanoTime();
+                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
+                if (attemptMs <= PROBE_TIMEOUT_MS) {
+                    break;
+                }
+
+                found = probeInterruptibly((int) attemptMs);
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
+                    // No probe has timed out, so more time wouldn't help.
+                    break;
+                }
+            }
+            return found;
+        }
+
+        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
+        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
+            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
+            Daemons.start("probes", probes);
+            try {
+                return probes.get();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw new CompletionException(e.getCause());
+            }
+        }
+
+        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
+        private int patienceMs() {
+            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -804,6 +1039,13 @@ public class CreateTopic implements Callable<Integer> {
 
     /** Turns the options that select a cluster into client properties. */
     public static class ConnectionOptions {
+        /** These commands accept the options of this class, and use a running cluster. */
+        private static final String CLUSTER_COMMANDS =
+                "create-topic|find-controller|watch-.*|health|probe|check-.*|resilient-.*|perf|consumer-perf|dashboard";
+
+        /** These commands also need to know where the nodes run. */
+        private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
+
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -827,6 +1069,9 @@ public class CreateTopic implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
+        /** Whether a property on the command line has replaced the address. */
+        private boolean isAddressOverridden;
+
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
@@ -845,11 +1090,35 @@ public class CreateTopic implements Callable<Integer> {
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
-            return clientsFor(properties);
+            return adopt(properties);
+        }
+
+        /** Returns the user's options that make another command use the same cluster. Variables apply to it anyway. */
+        List<String> optionsFor(String command, CommandLine.ParseResult typed) {
+            List<String> options = new ArrayList<>();
+            if (typed == null || !command.matches(CLUSTER_COMMANDS + "|" + NODE_COMMANDS)) {
+                return options;
+            }
+
+            if (typed.hasMatchedOption("-b") || isAddressOverridden) {
+                options.addAll(List.of("-b", bootstrapServer));
+            }
+            if (commandConfig != null
+                    && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
+                options.addAll(List.of("--command-config", commandConfig.toString()));
+            }
+            for (String name : List.of("--runtime", "--data-dir")) {
+                if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+                    options.addAll(List.of(
+                            name,
+                            typed.matchedOption(name).originalStringValues().get(0)));
+                }
+            }
+            return options;
         }
 
         /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
-        public Clients clientsFor(Properties properties) {
+        private Clients adopt(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
             // Kafka ignores the case of the protocol, and the spaces around it.
@@ -892,6 +1161,23 @@ public class CreateTopic implements Callable<Integer> {
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
+        }
+    }
+
+    /** Creates threads that don't keep the JVM alive. */
+    public static final class Daemons {
+        public static Thread start(String name, Runnable task) {
+            Thread thread = named(name).newThread(task);
+            thread.start();
+            return thread;
+        }
+
+        public static ThreadFactory named(String name) {
+            return task -> {
+                Thread thread = new Thread(task, name);
+                thread.setDaemon(true);
+                return thread;
+            };
         }
     }
 
@@ -1013,7 +1299,7 @@ public class CreateTopic implements Callable<Integer> {
          */
         private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
             try {
-                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
             } catch (ConnectException | NoRouteToHostException e) {
                 throw e;
             } catch (SocketTimeoutException | SocketException | EOFException e) {
@@ -1026,13 +1312,7 @@ public class CreateTopic implements Callable<Integer> {
 
         private static boolean respondsToTlsHello(Node node, int timeoutMs) {
             try (Socket socket = connect(node, timeoutMs)) {
-                // The hello includes the host name, by which a proxy may choose the broker.
-                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-                engine.setUseClientMode(true);
-                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-                engine.wrap(ByteBuffer.allocate(0), hello);
-                socket.getOutputStream().write(hello.array(), 0, hello.position());
-
+                socket.getOutputStream().write(tlsHello(node));
                 int recordType = socket.getInputStream().read();
                 return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
             } catch (IOException | NoSuchAlgorithmException e) {
@@ -1040,21 +1320,77 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
+        /** The hello includes the host name, by which a proxy may choose the broker. */
+        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            return Arrays.copyOf(hello.array(), hello.position());
+        }
+
+        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
+        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
+                throws InterruptedException {
+            List<Callable<RoundTrip>> measurements = new ArrayList<>();
+            for (Node node : nodes) {
+                measurements.add(() -> {
+                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
+                    // A single measurement may include a pause of either JVM.
+                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
+                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
+                });
+            }
+
+            ExecutorService threads = Executors.newCachedThreadPool();
+            try {
+                return Optional.of(threads.invokeAny(measurements));
+            } catch (ExecutionException noResponse) {
+                return Optional.empty();
+            } finally {
+                threads.shutdown();
+            }
+        }
+
+        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
+            try (Socket socket = connect(node, timeoutMs)) {
+                socket.getOutputStream().write(greeting);
+                long sentNanos = System.nanoTime();
+                if (socket.getInputStream().read() < 0) {
+                    throw new EOFException();
+                }
+                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+            }
+        }
+
+        private static AbstractRequest versionsRequest() {
+            return new ApiVersionsRequest.Builder().build((short) 0);
+        }
+
+        private static RequestHeader headerOf(AbstractRequest request) {
+            return new RequestHeader(request.apiKey(), request.version(), "", 1);
+        }
+
+        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
+        private static byte[] frame(AbstractRequest request) {
+            ByteBuffer body = request.serializeWithHeader(headerOf(request));
+            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                    .putInt(body.remaining())
+                    .put(body)
+                    .array();
+        }
+
         /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(question.remaining());
-                out.write(question.array(), 0, question.remaining());
+                socket.getOutputStream().write(frame(request));
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
                 int firstByte = size >>> 24;
                 if (firstByte != 0) {
                     throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
                 }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
             }
         }
 
@@ -1074,6 +1410,34 @@ public class CreateTopic implements Callable<Integer> {
                 }
             }
             throw failure;
+        }
+    }
+
+    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    public static final class EventFile {
+        /** Opening the file again from time to time lets the user rotate it. */
+        private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
+
+        private OutputStream stream;
+        private long openedNanos;
+
+        synchronized void appendLine(File file, String line) throws IOException {
+            if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
+                // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
+                try (OutputStream previous = stream) {
+                    stream = null;
+                    stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
+                    openedNanos = System.nanoTime();
+                }
+            }
+            stream.write((line + "\n").getBytes(UTF_8));
+        }
+
+        /** A later line opens the file again. */
+        synchronized void release() throws IOException {
+            try (OutputStream previous = stream) {
+                stream = null;
+            }
         }
     }
 
@@ -1130,6 +1494,173 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(0, texts.footer()));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+            }
+
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                Optional<String> mixinTitle = mixinTitle(command, option);
+                if (mixinTitle.isPresent()) {
+                    title = mixinTitle.get();
+                } else if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    if (element.isAnnotationPresent(Group.class)) {
+                        titles.put(
+                                member.getDeclaringClass(),
+                                element.getAnnotation(Group.class).value());
+                    }
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /**
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
+         * forgets the group's earlier options if the user repeats one.
+         */
+        private static Optional<String> mixinTitle(
+                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
+            for (var mixin : command.mixins().entrySet()) {
+                if (mixin.getValue().options().contains(option)) {
+                    Optional<String> own =
+                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
+                    Object options = mixin.getValue().userObject();
+                    return options instanceof Output || options instanceof ConnectionOptions
+                            ? Optional.of(COMMON_GROUP)
+                            : mixinTitle(mixin.getValue(), option).or(() -> own);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(DESCRIPTION_COLUMN, description);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(int indent, String... paragraphs) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
     /** Parses durations, client property files and argument files. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
@@ -1175,26 +1706,39 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
-        static String[] expandFiles(String... arguments) {
+        static String[] expandFiles(Consumer<String> onEmptyFile, String... arguments) {
             List<String> expanded = new ArrayList<>();
             for (String argument : arguments) {
-                expand(argument, expanded, new HashSet<>());
+                expand(argument, expanded, new HashSet<>(), onEmptyFile);
             }
             return expanded.toArray(String[]::new);
         }
 
-        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+        private static void expand(
+                String argument, List<String> expanded, Set<String> filesRead, Consumer<String> onEmptyFile) {
             if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
                 expanded.add(argument.replaceFirst("^@@", "@"));
             } else if (filesRead.add(argument)) {
                 try {
                     byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                     String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                    List<String> words = splitArguments(text);
+                    if (words.isEmpty()) {
+                        onEmptyFile.accept(argument);
+                    }
+                    words.forEach(word -> expand(word, expanded, filesRead, onEmptyFile));
                 } catch (IOException e) {
                     throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
             }
+        }
+
+        /** Replaces "-" with the words on stdin. */
+        public static List<String> expandStdin(Collection<String> arguments) {
+            return arguments.stream()
+                    .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
+                    .map(word -> word.replace(BYTE_ORDER_MARK, ""))
+                    .toList();
         }
 
         /** Splits the text of an argument file by picocli's rules for quotes and comments. */
@@ -1232,6 +1776,11 @@ public class CreateTopic implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
+        /** Matches the files of the repository that messages refer to. */
+        private static final Pattern OWN_FILE =
+                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
+                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+
         /** Zsh expands a word that starts with an equals sign. */
         private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
 
@@ -1244,9 +1793,36 @@ public class CreateTopic implements Callable<Integer> {
                 "watch-isr", "WatchIsr.java",
                 "resilient-producer", "ResilientProducer.java");
 
+        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
+        public static String adapt(String message) {
+            String javaCommand = System.getProperty("sun.java.command", "");
+            return OWN_FILE.matcher(adaptCommands(message))
+                    .replaceAll(file ->
+                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        }
+
+        /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
+        static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
+            if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+                return message;
+            }
+
+            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
+                    .matcher(message)
+                    .replaceAll(suggestion -> {
+                        String name = suggestion.group(1);
+                        return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+                    });
+        }
+
         /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
         static String adaptCommands(String message) {
-            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
+            return mayQuoteLauncher() ? message : rewrite(message);
+        }
+
+        private static boolean mayQuoteLauncher() {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER);
         }
 
         private static String rewrite(String message) {
@@ -1282,6 +1858,19 @@ public class CreateTopic implements Callable<Integer> {
                     return false;
                 }
             });
+        }
+
+        /** Returns the path at which the user finds a file of the repository. */
+        public static String locate(String file) {
+            if (isInClone()) {
+                return file;
+            }
+
+            Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
+            if (launcher.isAbsolute()) {
+                return quote(launcher.resolveSibling(file).toString());
+            }
+            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
         }
 
         private static boolean isInClone() {
@@ -1321,6 +1910,11 @@ public class CreateTopic implements Callable<Integer> {
         public static boolean owns(String addresses) {
             String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
             return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        }
+
+        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
+        static boolean isAt(String addresses) {
+            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
         }
 
         static String addresses() {
@@ -1405,25 +1999,20 @@ public class CreateTopic implements Callable<Integer> {
     }
 
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
-    @Command(
-            mixinStandardHelpOptions = true,
-            version = "kraft-lab " + Output.VERSION,
-            sortOptions = false,
-            abbreviateSynopsis = true,
-            headerHeading = "Examples:%n",
-            synopsisHeading = "%nUsage: ",
-            parameterListHeading = "%nArguments:%n",
-            optionListHeading = "%nOptions:%n")
+    @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
         public static final String VERSION = "0.3.0";
-        public static final PrintWriter STDOUT = new PrintWriter(System.out, true, UTF_8);
-        public static final PrintWriter STDERR = new PrintWriter(System.err, true, UTF_8);
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
         private static final int FILE_TYPE_MASK = 0170000;
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+        private static final Pattern PLAIN_ASCII = Pattern.compile("[ -~]*");
+        private static final DateTimeFormatter TIMESTAMP =
+                new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
+
+        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
@@ -1445,6 +2034,26 @@ public class CreateTopic implements Callable<Integer> {
         /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
         public Executor writer = Runnable::run;
 
+        /** Returns the options that a suggested command needs to reach the same cluster. */
+        Function<String, List<String>> optionsForAdvice = command -> List.of();
+
+        // A command may replace out and err with writers that draw a progress bar.
+        private PrintWriter originalOut;
+        private PrintWriter originalErr;
+        private volatile int errorColumns;
+
+        private final EventFile eventFile = new EventFile();
+
+        /** This is created for the first event, and then keeps what it has learned about each type of record. */
+        private JSON jackson;
+
+        void useStreams(PrintWriter stdout, PrintWriter stderr) {
+            out = stdout;
+            err = stderr;
+            originalOut = stdout;
+            originalErr = stderr;
+        }
+
         /** Prints a line of the result, unless the user asked for JSON. */
         public void print(String line) {
             if (!json) {
@@ -1452,29 +2061,66 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
+        /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
+        public void printSentence(String sentence) {
+            if (!json) {
+                out.println(wrapForStdout(printable(sentence)));
+            }
+        }
+
+        String wrapForStdout(String text) {
+            return text.length() <= ALWAYS_FITTING_COLUMNS
+                    ? text
+                    : TerminalWidth.wrap(text, TerminalWidth.of(originalOut));
+        }
+
         public void printRow(String format, Object... cells) {
             print(String.format(Locale.ROOT, format, cells).stripTrailing());
         }
 
-        /** Prints progress, a warning or an error. */
+        /** Prints progress, a warning or an error. On a terminal, it is wrapped between words. */
         public void say(String format, Object... values) {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
-            err.println(Invocation.adaptCommands(printable(message)));
+            String text = Invocation.adapt(printable(Invocation.addOptions(message, optionsForAdvice)));
+            err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
+        }
+
+        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
+        private int errorWidth() {
+            if (errorColumns == 0) {
+                errorColumns = TerminalWidth.of(originalErr);
+            }
+            return errorColumns;
         }
 
         /** Writes an event, whose fields come from a record or a map. Null values are left out. */
         public synchronized void emit(String type, Object fields) {
             if (json || events != null) {
-                String time = timestamp(Instant.now());
+                Instant time = Instant.now();
                 writer.execute(() -> write(time, type, fields));
             }
         }
 
-        private void write(String time, String type, Object fields) {
+        private void write(Instant time, String type, Object fields) {
             try {
-                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-                String rest = jackson.asString(fields).substring("{".length());
-                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+                if (jackson == null) {
+                    jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                }
+
+                String start =
+                        "{\"ts\":\"" + timestamp(time) + "\",\"source\":\"" + spec.name() + "\",\"type\":\"" + type;
+                publish(printable(start + "\"," + jackson.asString(fields).substring("{".length())));
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
+            }
+        }
+
+        /** Call this before a change that must not go unrecorded. */
+        public void requireWritableEvents() {
+            try {
+                if (events != null) {
+                    Files.writeString(events.toPath(), "", CREATE, APPEND);
+                }
             } catch (IOException e) {
                 throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
@@ -1485,17 +2131,30 @@ public class CreateTopic implements Callable<Integer> {
                 out.println(event);
             }
             if (events != null) {
-                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+                eventFile.appendLine(events, event);
+            }
+        }
+
+        void closeEvents() {
+            try {
+                eventFile.release();
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
         }
 
         public static String timestamp(Instant time) {
-            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+            return TIMESTAMP.format(time);
         }
 
         /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
         public static String printable(Object value) {
-            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            String text = String.valueOf(value);
+            if (PLAIN_ASCII.matcher(text).matches()) {
+                return text;
+            }
+
+            Matcher control = CONTROL_CHARACTER.matcher(text);
             IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
             return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
         }
@@ -1510,15 +2169,48 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
+    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    public static final class Phrases {
+        /** Returns a phrase such as "a, b, c and 7 more". */
+        public static String firstOf(Collection<?> items, int limit) {
+            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
+            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    public record RoundTrip(int ms) {
+        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
+        private static final int PER_REQUEST = 4;
+
+        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
+        private static final int PER_NEW_CLIENT = 24;
+
+        /** The timeouts for a local cluster already allow for this round trip. */
+        private static final int LOCAL_MS = 10;
+
+        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
+        public int forRequestMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
+        }
+
+        /** Returns the timeout for a request that has to connect and authenticate first. */
+        public int forHandshakeMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
+        }
+    }
+
     /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
     public static final class Runner {
         public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
         private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+        private static final int MAX_SUGGESTIONS = 3;
 
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+        private Consumer<String> onEmptyFile = argument -> {};
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -1528,15 +2220,20 @@ public class CreateTopic implements Callable<Integer> {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                     .setExecutionStrategy(this::execute)
-                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+            HelpLayout.install(commandLine);
+            output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
+        }
+
+        /** Reports each @FILE that contains no arguments, because a default may be the wrong substitute for them. */
+        public void onEmptyArgumentFile(Consumer<String> listener) {
+            onEmptyFile = listener;
         }
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
         public int run(PrintWriter out, PrintWriter err, String... args) {
-            output.out = out;
-            output.err = err;
+            output.useStreams(out, err);
             commandLine.setOut(out).setErr(err);
 
             Thread worker = Thread.currentThread();
@@ -1550,8 +2247,9 @@ public class CreateTopic implements Callable<Integer> {
 
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
-                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, args) : args;
                 int code = commandLine.setExpandAtFiles(false).execute(expanded);
+                output.closeEvents();
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -1584,10 +2282,42 @@ public class CreateTopic implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
-        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private int explainUsage(String message) {
-            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
-            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        private int explainUsage(CommandLine.ParameterException e) {
+            String message = withTypedChoices(e.getMessage()) + " (see --help)";
+            if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+                List<String> similar = similarOptions(unmatched);
+                message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+            }
+            return explain(new Exit(USAGE, message));
+        }
+
+        /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
+        private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
+            char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
+            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
+            for (String name : e.getSuggestions()) {
+                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
+                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
+                    bySharedLength
+                            .computeIfAbsent(length, any -> new ArrayList<>())
+                            .add(name);
+                }
+            }
+            return bySharedLength.isEmpty()
+                    ? List.of()
+                    : bySharedLength.lastEntry().getValue().stream()
+                            .limit(MAX_SUGGESTIONS)
+                            .toList();
+        }
+
+        /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
+        private static String withTypedChoices(String message) {
+            Matcher list = Pattern.compile("(?<=expected one of \\[)[^]]*").matcher(message);
+            return list.replaceAll(choices -> {
+                String withoutJavaNames = choices.group().replaceAll("\\b[A-Z_]+, (?=[a-z])", "");
+                return Matcher.quoteReplacement(withoutJavaNames.toLowerCase(Locale.ROOT));
+            });
         }
 
         private int explain(Exception problem) {
@@ -1627,6 +2357,153 @@ public class CreateTopic implements Callable<Integer> {
 
             output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
             output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+        }
+    }
+
+    /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
+    public static final class StandardStream extends PrintWriter implements BooleanSupplier {
+        public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
+        public static final PrintWriter ERR = new StandardStream(System.err, UTF_8);
+
+        private final String fileDescriptor;
+
+        /** This is null until it is first needed, because finding it out starts a process. */
+        private Boolean isTty;
+
+        StandardStream(PrintStream stream, Charset charset) {
+            super(stream, true, charset);
+            fileDescriptor = stream == System.out ? "1" : "2";
+        }
+
+        /** Returns true if the stream is a terminal that supports cursor movement. */
+        public static boolean isTerminal(PrintWriter stream) {
+            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
+            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
+            boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
+            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+
+        /** Returns true if this stream is connected to a terminal. */
+        @Override
+        public synchronized boolean getAsBoolean() {
+            if (isTty == null) {
+                isTty = isTty(fileDescriptor);
+            }
+            return isTty;
+        }
+
+        /**
+         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
+         * terminals or, in newer Java versions, neither of them.
+         */
+        static boolean isTty(String fileDescriptor) {
+            // On Windows, "test" would start any test.exe in the current directory.
+            if (File.separatorChar != '/') {
+                return false;
+            }
+
+            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
+            try {
+                return test.start().onExit().join().exitValue() == 0;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
+
+    /** Measures the terminal's width, and wraps lines that exceed it. */
+    public static final class TerminalWidth {
+        /** The width of a file, a pipe, or a writer supplied by another script. */
+        public static final int NO_LIMIT = Integer.MAX_VALUE;
+
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
+        private static final int HANGING_INDENT_COLUMNS = 2;
+
+        /** A table cell would be hard to read if it were wrapped into fewer columns. */
+        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
+
+        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
+        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
+
+        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
+        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
+
+        /**
+         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
+         * it follows a colon at the end of the line.
+         */
+        private static final Pattern WORD =
+                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
+
+        record Size(int rows, int columns) {}
+
+        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
+        public static int of(PrintWriter stream) {
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
+        }
+
+        /**
+         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
+         * with backslashes, so it can still be copied.
+         *
+         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
+         * row is returned unchanged for the caller to truncate.
+         */
+        public static String wrap(String line, int width) {
+            if (length(line) <= width) {
+                return line;
+            }
+
+            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
+            if (leadingCells.lookingAt()) {
+                int cellStart = leadingCells.end();
+                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
+                        ? line
+                        : wrapFrom(line, cellStart, cellStart, width);
+            }
+
+            int textStart = line.length() - line.stripLeading().length();
+            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+        }
+
+        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
+            String text = line.substring(start);
+            String continuation = text.startsWith("$ ") ? " \\" : "";
+
+            StringBuilder wrapped = new StringBuilder();
+            StringBuilder current = new StringBuilder(line.substring(0, start));
+            boolean isFirstWord = true;
+            for (String word :
+                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
+                if (isFirstWord) {
+                    current.append(word);
+                    isFirstWord = false;
+                } else if (length(current + " " + word) + continuation.length() > width) {
+                    wrapped.append(current).append(continuation).append('\n');
+                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+                } else {
+                    current.append(' ').append(word);
+                }
+            }
+            return wrapped.append(current).toString();
+        }
+
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
+            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
+            } catch (IOException | NoSuchElementException e) {
+                return fallback;
+            }
+        }
+
+        private static int length(String text) {
+            return text.codePointCount(0, text.length());
         }
     }
 }

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,8 +50,8 @@ import scripts.lib.core.cli.StandardStream;
 public class Dashboard implements Callable<Integer> {
     private static final Duration METADATA_INTERVAL = Duration.ofMillis(250);
 
-    /** Kafka describes topics in pages. The interval grows with the pages, so the rate of requests stays the same. */
-    private static final int PARTITIONS_PER_RESPONSE = 2_000;
+    /** Each snapshot rebuilds the page's data, so the interval grows with the number of partitions. */
+    private static final int PARTITIONS_PER_INTERVAL = 2_000;
 
     @Parameters(
             paramLabel = "RUN",
@@ -138,7 +137,7 @@ public class Dashboard implements Callable<Integer> {
                 cluster.recordLeaderChanges(snapshot);
                 cluster.publish(snapshot);
                 watcher.setInterval(
-                        METADATA_INTERVAL.multipliedBy(1 + snapshot.total().partitions() / PARTITIONS_PER_RESPONSE));
+                        METADATA_INTERVAL.multipliedBy(1 + snapshot.total().partitions() / PARTITIONS_PER_INTERVAL));
             }
         });
     }
@@ -155,9 +154,7 @@ public class Dashboard implements Callable<Integer> {
     }
 
     private void watchVoters() throws Exception {
-        try (Admin admin = common.admin()) {
-            cluster.watchVoters(admin);
-        }
+        cluster.watchVoters(common.clients());
     }
 
     /** Unless the user chose the brokers, a script finds them itself, because the cluster may start later. */
@@ -165,6 +162,7 @@ public class Dashboard implements Callable<Integer> {
         Cli.Common connection = Connection.of(source, new PrintWriter(Writer.nullWriter()), listener);
         String address = common.options.hasExplicitAddress() ? common.options.bootstrapServer : null;
         connection.connectTo(address, common.options.commandConfig);
+        connection.options.timeout = common.options.timeout;
         return connection;
     }
 }

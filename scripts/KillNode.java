@@ -24,6 +24,10 @@ import com.github.dockerjava.core.*;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.channels.*;
@@ -32,6 +36,7 @@ import java.nio.file.*;
 import java.nio.file.attribute.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
@@ -40,7 +45,6 @@ import java.util.regex.*;
 import java.util.stream.Stream;
 import javax.net.ssl.*;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
@@ -61,10 +65,12 @@ import picocli.CommandLine.TypeConversionException;
  * <p>A {@link NodeRuntime} reaches the nodes as containers, as local processes, or through the user's own commands.
  * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
  * asks Kafka whether the quorum and the partitions would survive.
+ *
+ * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
  */
 @Command(
         name = "kill-node",
-        header = {"  ./jbang kill-node controller --for 30s", "  ./jbang start-node all"},
+        header = {"./jbang kill-node controller --for 30s", "./jbang start-node all"},
         description = {
             "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact"
                     + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
@@ -79,13 +85,16 @@ public class KillNode implements Callable<Integer> {
             arity = "0..*",
             description = {
                 "A node ID such as 1, a name such as kafka01, or one of the following:",
-                "controller: the active controller",
-                "random: a random running node",
-                "all: every node",
-                "leader:TOPIC-PARTITION: a partition's leader",
-                "coordinator:GROUP: a group's coordinator",
-                "transaction-coordinator:ID: the coordinator of a transactional ID",
-                "-: the nodes that stdin names"
+                "controller  the active controller",
+                "random      a random running node",
+                "all         every node",
+                "-           the nodes that stdin names",
+                "leader:TOPIC-PARTITION",
+                "            the leader of a partition",
+                "coordinator:GROUP",
+                "            the coordinator of a consumer group",
+                "transaction-coordinator:ID",
+                "            the coordinator of a transactional ID"
             })
     List<String> targets = List.of();
 
@@ -94,12 +103,12 @@ public class KillNode implements Callable<Integer> {
             paramLabel = "kill|stop|pause|disconnect|isolate",
             description = {
                 "The fault to inject (default: kill):",
-                "kill: Kill the process with SIGKILL.",
-                "stop: Shut the node down cleanly, and wait until it has exited.",
-                "pause: Suspend the process.",
-                "disconnect: Cut the node off from the other nodes and from clients. This requires Docker, or"
+                "kill        Kill the process with SIGKILL.",
+                "stop        Shut the node down cleanly, and wait until it has exited.",
+                "pause       Suspend the process.",
+                "disconnect  Cut the node off from the other nodes and from clients. This requires Docker, or"
                         + " 'cluster up --links'.",
-                "isolate: Cut the node off from the other nodes only. This requires 'cluster up --links'."
+                "isolate     Cut the node off from the other nodes only. This requires 'cluster up --links'."
             })
     Mode mode = Mode.KILL;
 
@@ -127,10 +136,10 @@ public class KillNode implements Callable<Integer> {
     @Mixin(name = AccessOptions.HEADING)
     AccessOptions accessOptions = new AccessOptions();
 
-    @Mixin(name = "Connection")
+    @Mixin
     ConnectionOptions connection = new ConnectionOptions();
 
-    @Mixin(name = "Output")
+    @Mixin
     Output output = new Output();
 
     /** Other commands that reach the nodes have these options too. */
@@ -183,7 +192,6 @@ public class KillNode implements Callable<Integer> {
     Runner runner() {
         Runner runner = new Runner(this, output, connection);
         runner.limitCleanupTo(() -> lasting == null ? Runner.CLEANUP_TIMEOUT : undoPatience(connection.timeout));
-        OptionGroups.install(runner.commandLine);
         return runner;
     }
 
@@ -201,9 +209,12 @@ public class KillNode implements Callable<Integer> {
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets), report);
         } else if (dryRun) {
-            describeDryRun(injector.plan(fault)).forEach(output::say);
+            Plan plan = injector.plan(fault);
+            describeDryRun(plan).forEach(output::say);
+            output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
             report.printImpact(injector.inject(fault, report));
+            report.warnAbout(injector.findUnaffected(mode, EFFECT_TIMEOUT));
         } else {
             injectForAWhile(injector, fault, report);
         }
@@ -222,7 +233,9 @@ public class KillNode implements Callable<Integer> {
         try {
             report.printImpact(injector.inject(fault, report));
             output.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", lasting.toMillis() / 1e3);
-            Thread.sleep(lasting.toMillis());
+            long endNanos = System.nanoTime() + lasting.toNanos();
+            report.warnAbout(injector.findUnaffected(mode, Collections.min(List.of(lasting, EFFECT_TIMEOUT))));
+            TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
         } finally {
             injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
@@ -238,6 +251,7 @@ public class KillNode implements Callable<Integer> {
 
         if (dryRun) {
             failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state));
+            output.emit("forecast", new ForecastEvent("restore", ids(failed), false, List.of(), List.of()));
         } else {
             injector.restore(failed, report);
             try {
@@ -251,10 +265,7 @@ public class KillNode implements Callable<Integer> {
 
     /** Replaces "-" with the words on stdin. */
     public static List<String> readTargets(List<String> arguments) {
-        return arguments.stream()
-                .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
-                .map(word -> word.replace(InputParser.BYTE_ORDER_MARK, ""))
-                .toList();
+        return InputParser.expandStdin(arguments);
     }
 
     /** Returns how long Ctrl-C waits. A user's command may take its timeout, and a container its grace period. */
@@ -267,11 +278,11 @@ public class KillNode implements Callable<Integer> {
     private static final int PROBE_TIMEOUT_MS = 1_000;
     private static final int QUERY_TIMEOUT_MS = 4_000;
     private static final int WAIT_INTERVAL_MS = 20;
+    private static final int RETRY_INTERVAL_MS = 100;
     private static final String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
 
-    /** With these properties, a client soon gives up on a paused node, and then avoids it for a while. */
-    public static final Map<String, Integer> SHORT_TIMEOUTS =
-            Map.of("request.timeout.ms", 1_000, "reconnect.backoff.ms", 3_000, "reconnect.backoff.max.ms", 3_000);
+    /** A user's command may return a moment before the node has stopped. */
+    private static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(2);
 
     /** Each task gets a thread, because it may wait for a user's command or for a Docker engine that hangs. */
     private static final Executor NEW_THREAD = task -> new Thread(task).start();
@@ -340,7 +351,22 @@ public class KillNode implements Callable<Integer> {
                     throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
                 }
             }
-            return new Predictor(clients, known, runtime.linkFaults()).predict(fault, nodes);
+            return new Predictor(clients, Prober.of(clients), known, runtime.linkFaults()).predict(fault, nodes);
+        }
+
+        /** Returns the nodes that keep responding for this long, although the user's kill command has succeeded. */
+        public List<Target> findUnaffected(Mode mode, Duration patience) throws InterruptedException {
+            if (runtime.kind() != RuntimeKind.EXTERNAL || mode == Mode.ISOLATE) {
+                return List.of();
+            }
+
+            long deadlineNanos = System.nanoTime() + patience.toNanos();
+            List<Target> responding = new ArrayList<>(affected);
+            do {
+                Thread.sleep(RETRY_INTERVAL_MS);
+                responding.removeIf(node -> !Endpoint.respondsAs(node.toNode(), PROBE_TIMEOUT_MS, clients.protocol()));
+            } while (!responding.isEmpty() && System.nanoTime() - deadlineNanos < 0);
+            return responding;
         }
 
         /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
@@ -374,7 +400,8 @@ public class KillNode implements Callable<Integer> {
         public void awaitResponses(List<Target> nodes) throws Exception {
             long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
             for (Target node : nodes) {
-                while (node.isSilent(clients.protocol())) {
+                Prober prober = Prober.of(clients);
+                while (node.isSilent(prober)) {
                     runtime.requireAlive(node);
                     pause(deadlineNanos, node.name + " to respond. A broker can't finish starting without a quorum");
                 }
@@ -935,12 +962,15 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public List<Target> nodes() throws Exception {
-            List<Node> voters = new ArrayList<>(Quorum.query(clients, QUERY_TIMEOUT_MS).voters);
+            Prober prober = Prober.of(clients);
+            List<Node> voters;
             List<Node> brokers;
-            try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
-                brokers = ClusterNodes.brokers(admin, (int) clients.timeout().toMillis());
+            try (ConnectedAdmin client = clients.connectAdmin(prober.roundTrip)) {
+                Admin admin = client.admin();
+                brokers = ClusterNodes.brokers(admin, clients.timeoutMs());
+                voters = new ArrayList<>(Quorum.query(admin, Quorum.attemptMs(clients, prober.roundTrip)).voters);
                 if (voters.stream().allMatch(Node::isEmpty)) {
-                    voters.addAll(readConfiguredVoters(admin, brokers));
+                    voters.addAll(readConfiguredVoters(admin, brokers, prober));
                 }
             }
 
@@ -978,10 +1008,11 @@ public class KillNode implements Callable<Integer> {
             return new Target(node.id(), name, node.host(), node.port(), roles, State.UNKNOWN);
         }
 
-        /** Some brokers, such as Kafka 2, lack the setting. Asking a silent one would delay close() for minutes. */
-        private List<Node> readConfiguredVoters(Admin admin, List<Node> brokers) throws InterruptedException {
+        /** Some brokers, such as Kafka 2, lack the setting. Asking a silent one would take all of --timeout. */
+        private List<Node> readConfiguredVoters(Admin admin, List<Node> brokers, Prober prober)
+                throws InterruptedException {
             for (Node broker : brokers) {
-                if (Endpoint.responds(broker, PROBE_TIMEOUT_MS, clients.protocol())) {
+                if (Endpoint.responds(broker, prober.timeoutMs(), clients.protocol())) {
                     var settings = ClusterNodes.settings(
                             admin, broker.id(), (int) clients.timeout().toMillis());
                     if (settings.containsKey("controller.quorum.voters")) {
@@ -1097,7 +1128,8 @@ public class KillNode implements Callable<Integer> {
                     case "controller" -> chosen.add(named(String.valueOf(findController())));
                     case "random" -> {
                         List<Target> running = new ArrayList<>(known);
-                        running.removeIf(node -> chosen.contains(node) || node.isGone(clients.protocol()));
+                        Prober prober = Prober.of(clients);
+                        running.removeIf(node -> chosen.contains(node) || node.isGone(prober));
                         Collections.shuffle(running);
                         running.stream().findFirst().ifPresent(chosen::add);
                     }
@@ -1115,13 +1147,13 @@ public class KillNode implements Callable<Integer> {
 
         /** With ZooKeeper, describeCluster() names the controller. With KRaft, it names a random broker. */
         private int findController() throws Exception {
-            int leader = Quorum.query(clients, clients.timeout().toMillis()).leader;
+            int leader = Quorum.await(clients, clients.measureRoundTrip(), Integer.MAX_VALUE).leader;
             if (leader == ImpactModel.NONE) {
                 String advice = "Run './jbang find-controller' for details.";
                 throw new Exit(NO_CONTROLLER, "No active controller was found. " + advice);
             } else if (leader == ImpactModel.ZOOKEEPER) {
-                try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
-                    return admin.describeCluster().controller().get().id();
+                try (ConnectedAdmin client = connect()) {
+                    return client.admin().describeCluster().controller().get().id();
                 }
             }
             return leader;
@@ -1130,7 +1162,8 @@ public class KillNode implements Callable<Integer> {
         private int findRole(String word) throws Exception {
             String[] roleAndName = word.split(":", 2);
             String name = roleAndName[1];
-            try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
+            try (ConnectedAdmin client = connect()) {
+                Admin admin = client.admin();
                 return switch (roleAndName[0]) {
                     case "leader" -> findLeader(admin, name);
                     case "coordinator" -> coordinator(admin, name).id();
@@ -1186,8 +1219,13 @@ public class KillNode implements Callable<Integer> {
             throw new Exit(USAGE, "There is no node '" + word + "'. The nodes are " + nodes + ".");
         }
 
+        private ConnectedAdmin connect() throws ExecutionException, InterruptedException {
+            return clients.connectAdmin(clients.measureRoundTrip());
+        }
+
         private boolean hasReplicas(String id) throws Exception {
-            try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
+            try (ConnectedAdmin client = connect()) {
+                Admin admin = client.admin();
                 return admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .flatMap(partition -> partition.replicas().stream())
@@ -1220,12 +1258,25 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** Compares the cluster without the nodes that are already gone, and the cluster without the targets too. */
-    record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
-        private static final int MAX_QUORUM_ATTEMPTS = 4;
+    record Predictor(Clients clients, Prober prober, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
+        private static final int MAX_QUORUM_ATTEMPTS = 3;
 
         Plan predict(Fault fault, List<Target> targets) throws Exception {
-            List<Integer> gone = idsOf(node -> node.isGone(clients.protocol()));
-            Quorum quorum = queryQuorum(gone);
+            List<Integer> gone = ids(prober.findGone(known));
+            Quorum quorum;
+            try {
+                quorum = queryQuorum(gone);
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof RetriableException)) {
+                    throw e;
+                }
+                return new Plan(
+                        fault,
+                        targets,
+                        List.of(Effect.unknown("no broker responded within --timeout")),
+                        ImpactModel.NONE);
+            }
+
             ImpactModel before =
                     quorum.model(links.orElse(ImpactModel.LinkFaults.NONE)).without(gone);
             ImpactModel after = before.without(ids(targets));
@@ -1236,31 +1287,26 @@ public class KillNode implements Callable<Integer> {
                 effects.add(new Effect(Risk.NONE, sentence, "links-unknown", List.of()));
             }
 
-            try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
+            try (ConnectedAdmin client = clients.connectAdmin(prober.roundTrip)) {
                 List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id));
-                effects.addAll(Topics.query(admin, liveBrokers, ids(targets)).effects(before, after));
+                Topics topics = Topics.query(client.admin(), liveBrokers, ids(targets), clients.timeoutMs());
+                effects.addAll(topics.effects(before, after));
             } catch (ExecutionException e) {
                 effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
             }
             return new Plan(fault, targets, effects, quorum.leader);
         }
 
-        /**
-         * A client can spend a whole attempt on a paused node that isn't fenced yet. So the query is repeated if a node
-         * is gone although a majority of the voters is left.
-         */
+        /** If a majority of the voters is left, an election may be running or the controller may be slow. */
         private Quorum queryQuorum(List<Integer> gone) throws Exception {
             List<Integer> voters = idsOf(Target::isVoter);
             long votersLeft = voters.stream().filter(id -> !gone.contains(id)).count();
-            int attempts = !gone.isEmpty() && votersLeft * 2 > voters.size() ? MAX_QUORUM_ATTEMPTS : 1;
+            int attempts = votersLeft * 2 > voters.size() ? MAX_QUORUM_ATTEMPTS : 1;
 
-            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
-            do {
-                Quorum quorum = Quorum.query(clients, QUERY_TIMEOUT_MS);
-                if (quorum.leader != ImpactModel.NONE) {
-                    return quorum;
-                }
-            } while (--attempts > 0 && System.nanoTime() - deadlineNanos < 0);
+            Quorum quorum = Quorum.await(clients, prober.roundTrip, attempts);
+            if (quorum.leader != ImpactModel.NONE) {
+                return quorum;
+            }
             return new Quorum(voters.stream().map(id -> new Node(id, "", -1)).toList(), voters, ImpactModel.NONE);
         }
 
@@ -1294,11 +1340,30 @@ public class KillNode implements Callable<Integer> {
 
     /** The metadata quorum. The leader is an ID, or one of the constants of {@link ImpactModel}. */
     record Quorum(List<Node> voters, Collection<Integer> caughtUp, int leader) {
-        /** This request gets its own client, because a client avoids a broker for a while after a timeout. */
-        static Quorum query(Clients clients, long maxTimeoutMs) throws Exception {
-            try (Admin admin = clients.admin(SHORT_TIMEOUTS)) {
-                long timeoutMs = Math.min(maxTimeoutMs, clients.timeout().toMillis());
-                var options = new DescribeMetadataQuorumOptions().timeoutMs((int) timeoutMs);
+        /** Each attempt gets more time and a new client, because the previous broker may not reach the controller. */
+        static Quorum await(Clients clients, RoundTrip roundTrip, int maxAttempts) throws Exception {
+            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+            long attemptMs = attemptMs(clients, roundTrip);
+            for (int attempt = 1; ; attempt++) {
+                try (ConnectedAdmin client = clients.connectAdmin(roundTrip)) {
+                    Quorum quorum = query(client.admin(), (int) attemptMs);
+                    long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                    if (quorum.leader != ImpactModel.NONE || attempt == maxAttempts || remainingMs <= 0) {
+                        return quorum;
+                    }
+                    attemptMs = Math.min(attemptMs * 3 / 2, remainingMs);
+                }
+                Thread.sleep(RETRY_INTERVAL_MS);
+            }
+        }
+
+        static int attemptMs(Clients clients, RoundTrip roundTrip) {
+            return Math.min(roundTrip.forRequestMs(QUERY_TIMEOUT_MS), clients.timeoutMs());
+        }
+
+        static Quorum query(Admin admin, int timeoutMs) throws Exception {
+            try {
+                var options = new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs);
                 var info = admin.describeMetadataQuorum(options).quorumInfo().get();
 
                 Map<Integer, Node> voters = new TreeMap<>();
@@ -1324,14 +1389,13 @@ public class KillNode implements Callable<Integer> {
     /**
      * The topics that the principal can describe.
      *
-     * @param minIsrs the min ISR of each topic
      * @param gaps the effects that describe missing evidence
      */
-    record Topics(Collection<TopicDescription> topics, Map<String, Integer> minIsrs, MinIsrCap cap, List<Effect> gaps) {
+    record Topics(List<PartitionReplicas> partitions, List<Effect> gaps) {
         private static final int MAX_LISTED_TOPICS = 10;
 
         /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
-        static Topics query(Admin admin, List<Integer> liveBrokers, List<Integer> failing)
+        static Topics query(Admin admin, List<Integer> liveBrokers, List<Integer> failing, int timeoutMs)
                 throws ExecutionException, InterruptedException {
             // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
             Set<String> hidden = ClusterNodes.topicsOnDisk(
@@ -1348,50 +1412,38 @@ public class KillNode implements Callable<Integer> {
                 gaps.add(new Effect(Risk.HARM, sentence, "hidden", List.of(hidden.size())));
             }
 
-            Map<String, Integer> minIsrs = minIsrs(admin, names, liveBrokers, gaps);
-            var topics = admin.describeTopics(names).allTopicNames().get().values();
-            return new Topics(topics, minIsrs, minIsrCap(admin, topics, minIsrs), gaps);
+            MinIsrs minIsrs = withDefaults(admin, MinIsrs.query(admin, names, timeoutMs), liveBrokers, gaps);
+            List<PartitionReplicas> partitions = new ArrayList<>();
+            for (TopicDescription topic :
+                    new TreeMap<>(admin.describeTopics(names).allTopicNames().get()).values()) {
+                topic.partitions().forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+            }
+
+            MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+            partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+            return new Topics(partitions, gaps);
         }
 
         /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
-        private static Map<String, Integer> minIsrs(
-                Admin admin, Set<String> names, List<Integer> liveBrokers, List<Effect> gaps)
+        private static MinIsrs withDefaults(Admin admin, MinIsrs minIsrs, List<Integer> liveBrokers, List<Effect> gaps)
                 throws ExecutionException, InterruptedException {
-            var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
-            var configs = admin.describeConfigs(resources.toList()).all().get();
-
-            int highestDefault = 0;
-            try {
-                if (!configs.values().stream().allMatch(MinIsrSetting::isSetOnTopic)) {
-                    highestDefault = MinIsrSetting.highestDefault(admin, liveBrokers);
+            if (!minIsrs.failures().isEmpty()) {
+                ExecutionException failure =
+                        minIsrs.failures().values().iterator().next();
+                if (failure.getCause() instanceof AuthorizationException) {
+                    String reason = "the principal needs DESCRIBE_CONFIGS on the topics to read their min ISR";
+                    throw new ExecutionException(new AuthorizationException(reason));
                 }
+                throw failure;
+            }
+
+            try {
+                return minIsrs.withHighestDefault(admin, liveBrokers);
             } catch (ExecutionException e) {
                 String sentence = "A broker may have a higher min ISR, because the brokers' settings couldn't be read.";
                 gaps.add(new Effect(Risk.NONE, sentence, "defaults-unknown", List.of()));
+                return minIsrs;
             }
-
-            Map<String, Integer> minIsrs = new HashMap<>();
-            for (var topic : configs.entrySet()) {
-                int floor = MinIsrSetting.isSetOnTopic(topic.getValue()) ? 0 : highestDefault;
-                MinIsrSetting.of(topic.getValue())
-                        .ifPresent(value -> minIsrs.put(topic.getKey().name(), Math.max(value, floor)));
-            }
-            return minIsrs;
-        }
-
-        /** Queries the brokers' version only if a topic's min ISR exceeds its number of replicas. */
-        private static MinIsrCap minIsrCap(
-                Admin admin, Collection<TopicDescription> topics, Map<String, Integer> minIsrs)
-                throws InterruptedException {
-            for (TopicDescription topic : topics) {
-                int minIsr = minIsrs.getOrDefault(topic.name(), 0);
-                for (TopicPartitionInfo partition : topic.partitions()) {
-                    if (minIsr > partition.replicas().size() && partition.leader() != null) {
-                        return MinIsrCap.query(admin, partition.leader().id(), QUERY_TIMEOUT_MS);
-                    }
-                }
-            }
-            return MinIsrCap.UNKNOWN;
         }
 
         /** Returns the effect on the partitions, followed by anything that makes it uncertain. */
@@ -1410,56 +1462,54 @@ public class KillNode implements Callable<Integer> {
         }
 
         private Effect effect(ImpactModel before, ImpactModel after) {
-            List<Risk> risks = new ArrayList<>();
-            Set<String> stopping = new TreeSet<>();
-            for (TopicDescription topic : topics) {
-                if (!minIsrs.containsKey(topic.name())) {
+            List<StoppedPartition> stopped = new ArrayList<>();
+            for (PartitionReplicas partition : partitions) {
+                if (partition.minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR) {
                     return Effect.unknown("the broker doesn't report min.insync.replicas");
-                }
-                for (TopicPartitionInfo partition : topic.partitions()) {
-                    int replicas = partition.replicas().size();
-                    int minIsr = cap.effectiveMinIsr(minIsrs.get(topic.name()), replicas);
-                    Risk risk = risk(inSync(partition, before), inSync(partition, after), minIsr);
-                    risks.add(risk);
-                    if (risk != Risk.NONE) {
-                        stopping.add(topic.name());
-                    }
+                } else if (partition.isOnlineIn(before) && !partition.isOnlineIn(after)) {
+                    stopped.add(new StoppedPartition(partition.partition(), PartitionState.NO_LEADER));
+                } else if (partition.isWritableIn(before) && !partition.isWritableIn(after)) {
+                    stopped.add(new StoppedPartition(partition.partition(), PartitionState.UNDER_MIN_ISR));
                 }
             }
+            stopped.sort(Comparator.comparing(StoppedPartition::state));
 
-            int total = risks.size();
-            int under = Collections.frequency(risks, Risk.UNDER_MIN_ISR);
-            int offline = Collections.frequency(risks, Risk.OFFLINE);
+            int total = partitions.size();
+            int offline = (int) stopped.stream()
+                    .filter(each -> each.state == PartitionState.NO_LEADER)
+                    .count();
+            int under = stopped.size() - offline;
+            List<String> stopping = stopped.stream()
+                    .map(each -> each.partition.topic())
+                    .distinct()
+                    .toList();
             boolean isFrozen = after.controller() == ImpactModel.NONE;
             String sentence = "Of " + total + (total == 1 ? " partition, " : " partitions, ")
                     + under + (under == 1 ? " falls" : " fall") + " under min ISR and "
                     + offline + (offline == 1 ? " goes" : " go") + " offline"
                     + (isFrozen ? ", according to the last known metadata." : ".");
             if (!stopping.isEmpty()) {
-                String names = stopping.stream().limit(MAX_LISTED_TOPICS).collect(joining(", "));
+                String names = Phrases.firstOf(stopping, MAX_LISTED_TOPICS);
                 String count = stopping.size() + (stopping.size() == 1 ? " topic" : " topics");
                 sentence += " Writes with acks=all stop in " + count + ": " + names + ".";
             }
-            Risk worst = risks.isEmpty() ? Risk.NONE : Collections.max(risks);
-            return new Effect(worst, sentence, isFrozen ? "frozen" : "partitions", List.of(total, under, offline));
-        }
 
-        private static Risk risk(int inSyncBefore, int inSyncAfter, int minIsr) {
-            if (inSyncBefore > 0 && inSyncAfter == 0) {
-                return Risk.OFFLINE;
-            }
-            return inSyncBefore >= minIsr && inSyncAfter < minIsr ? Risk.UNDER_MIN_ISR : Risk.NONE;
-        }
-
-        private static int inSync(TopicPartitionInfo partition, ImpactModel cluster) {
-            Node leader = Objects.requireNonNullElse(partition.leader(), Node.noNode());
-            List<Integer> isr = ClusterNodes.ids(partition.isr());
-            return cluster.inSyncReplicas(leader.id(), isr, ClusterNodes.ids(partition.replicas()));
+            Risk lesserRisk = under > 0 ? Risk.UNDER_MIN_ISR : Risk.NONE;
+            Risk worst = offline > 0 ? Risk.OFFLINE : lesserRisk;
+            return new Effect(
+                    worst, sentence, isFrozen ? "frozen" : "partitions", List.of(total, under, offline), stopped);
         }
     }
 
+    /** A partition that the fault would put into a state that blocks writes. */
+    public record StoppedPartition(TopicPartition partition, PartitionState state) {}
+
     /** A predicted effect. The key and the arguments allow a caller to translate the sentence. */
-    public record Effect(Risk risk, String sentence, String key, List<?> arguments) {
+    public record Effect(Risk risk, String sentence, String key, List<?> arguments, List<StoppedPartition> stopped) {
+        public Effect(Risk risk, String sentence, String key, List<?> arguments) {
+            this(risk, sentence, key, arguments, List.of());
+        }
+
         static Effect unknown(String reason) {
             String sentence = "The impact on partitions is unknown (" + reason + ").";
             return new Effect(Risk.HARM, sentence, "unknown", List.of(reason));
@@ -1482,6 +1532,25 @@ public class KillNode implements Callable<Integer> {
         HARM
     }
 
+    /** Probes the nodes' ports, with a timeout that suits the distance to the cluster. */
+    public record Prober(String protocol, RoundTrip roundTrip) {
+        public static Prober of(Clients clients) throws InterruptedException {
+            return new Prober(clients.protocol(), clients.measureRoundTrip());
+        }
+
+        int timeoutMs() {
+            return roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
+        }
+
+        /** The probes run in parallel, because a large cluster may have many distant or silent nodes. */
+        List<Target> findGone(List<Target> nodes) {
+            Map<Target, CompletableFuture<Boolean>> results = new HashMap<>();
+            nodes.forEach(
+                    node -> results.put(node, CompletableFuture.supplyAsync(() -> node.isGone(this), NEW_THREAD)));
+            return nodes.stream().filter(node -> results.get(node).join()).toList();
+        }
+    }
+
     /**
      * A node, as its runtime knows it.
      *
@@ -1498,24 +1567,28 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns true if the node has failed, which the metadata shows only seconds later. */
-        public boolean isGone(String protocol) {
-            return state == State.UNKNOWN ? isSilent(protocol) : !isRunning();
+        public boolean isGone(Prober prober) {
+            return state == State.UNKNOWN ? isSilent(prober) : !isRunning();
         }
 
-        private boolean isSilent(String protocol) {
-            Node node = new Node(id, host, port);
+        Node toNode() {
+            return new Node(id, host, port);
+        }
+
+        private boolean isSilent(Prober prober) {
+            Node node = toNode();
             if (!isBroker()) {
                 try {
-                    Endpoint.connect(node, PROBE_TIMEOUT_MS).close();
+                    Endpoint.connect(node, prober.timeoutMs()).close();
                 } catch (IOException | IllegalArgumentException e) {
                     // A firewall may hide a controller's port from this machine, so only a refusal is evidence.
                     return e instanceof ConnectException;
                 }
             } else if (state == State.UNKNOWN) {
                 // Without a view of the process, another Kafka node on the port must not count as this one.
-                return !Endpoint.respondsAs(node, PROBE_TIMEOUT_MS, protocol);
+                return !Endpoint.respondsAs(node, prober.timeoutMs(), prober.protocol);
             }
-            return !Endpoint.responds(node, PROBE_TIMEOUT_MS, protocol);
+            return !Endpoint.responds(node, prober.timeoutMs(), prober.protocol);
         }
 
         boolean isBroker() {
@@ -1603,6 +1676,28 @@ public class KillNode implements Callable<Integer> {
 
     record RestoredEvent(int node, String name, String runtime, String at) {}
 
+    /** The result of a dry run. */
+    public record ForecastEvent(
+            String action,
+            List<Integer> nodes,
+            boolean refused,
+            List<EffectFields> effects,
+            List<PartitionFields> partitionFaults) {
+        public record EffectFields(String kind, boolean harmful, String text) {}
+
+        public record PartitionFields(String topic, int partition, String state) {}
+
+        public static ForecastEvent of(String action, Plan plan) {
+            var effects =
+                    plan.effects.stream().map(each -> new EffectFields(each.key, each.isHarmful(), each.sentence));
+            var partitions = plan.effects.stream()
+                    .flatMap(effect -> effect.stopped.stream())
+                    .map(each -> new PartitionFields(
+                            each.partition.topic(), each.partition.partition(), each.state.toString()));
+            return new ForecastEvent(action, ids(plan.nodes), plan.isRefused(), effects.toList(), partitions.toList());
+        }
+    }
+
     private final class Report implements Listener {
         private static final int SECONDS_TO_CANCEL = 5;
 
@@ -1649,7 +1744,8 @@ public class KillNode implements Callable<Integer> {
                 case STOP -> "stopped";
                 default -> mode.lastingState.toString();
             };
-            printResult(node, result, labels(List.of(node), plan));
+            printResult(
+                    node, isExternal && isTerminal ? "ran the kill command for" : result, labels(List.of(node), plan));
             String at = done.at.toString();
             output.emit("fault", new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at));
         }
@@ -1662,13 +1758,22 @@ public class KillNode implements Callable<Integer> {
 
         void printImpact(Injection injection) {
             if (isTerminal && !isExternal) {
-                injection.plan.effects.forEach(effect -> output.print(effect.sentence));
+                injection.plan.effects.forEach(effect -> output.printSentence(effect.sentence));
+            }
+        }
+
+        void warnAbout(List<Target> unaffected) {
+            for (Target node : unaffected) {
+                output.say(
+                        "Warning: %s still responds, although the kill command has succeeded. Either the command had"
+                                + " no effect, it takes effect later, or the node is already back.",
+                        node.label());
             }
         }
 
         void printResult(Target node, String participle, String subject) {
             String verb = Character.toUpperCase(participle.charAt(0)) + participle.substring(1);
-            output.print(isTerminal ? verb + " " + subject + "." : node.name + " " + participle);
+            output.printSentence(isTerminal ? verb + " " + subject + "." : node.name + " " + participle);
         }
 
         void sayNothingToRestore() throws Exception {
@@ -1749,6 +1854,7 @@ public class KillNode implements Callable<Integer> {
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
         private static final int PROBE_TIMEOUT_MS = 1_500;
+        private static final int MAX_ROUND_TRIP_MS = 5_000;
 
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
@@ -1756,6 +1862,27 @@ public class KillNode implements Callable<Integer> {
 
         public String protocol() {
             return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        public int timeoutMs() {
+            return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        }
+
+        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
+        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
+            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
+            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
+        }
+
+        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
+        public RoundTrip measureRoundTrip() throws InterruptedException {
+            return findRoundTrip().orElse(new RoundTrip(0));
+        }
+
+        /** Waits up to the timeout for a broker that responds. */
+        public ConnectedAdmin connectAdmin(RoundTrip roundTrip) throws ExecutionException, InterruptedException {
+            String usable = usableAddresses(Endpoint.SILENT);
+            return ConnectedAdmin.race(() -> adminAt("bootstrap.servers", usable, timeoutMs()), roundTrip);
         }
 
         /** Returns a copy of the client properties with the overrides applied. */
@@ -1777,9 +1904,22 @@ public class KillNode implements Callable<Integer> {
             return create(Admin::create, config);
         }
 
+        /** Connects without a probe. The property is bootstrap.servers, or bootstrap.controllers (KIP-919). */
+        public Admin adminAt(String property, String addresses, int timeoutMs) {
+            var config = propertiesWith(Map.of("request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
+            config.remove("bootstrap.servers");
+            config.put(property, addresses);
+            return create(Admin::create, config);
+        }
+
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
+                found = probePatiently(found);
+            }
+
             if (found.containsKey(Endpoint.USABLE)) {
                 return found.get(Endpoint.USABLE);
             }
@@ -1791,6 +1931,45 @@ public class KillNode implements Callable<Integer> {
 
             var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
             throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
+        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
+            Map<Endpoint.State, String> found = firstResult;
+            long attemptMs = PROBE_TIMEOUT_MS;
+            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
+                long startNanos = System.nanoTime();
+                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
+                if (attemptMs <= PROBE_TIMEOUT_MS) {
+                    break;
+                }
+
+                found = probeInterruptibly((int) attemptMs);
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
+                    // No probe has timed out, so more time wouldn't help.
+                    break;
+                }
+            }
+            return found;
+        }
+
+        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
+        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
+            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
+            Daemons.start("probes", probes);
+            try {
+                return probes.get();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw new CompletionException(e.getCause());
+            }
+        }
+
+        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
+        private int patienceMs() {
+            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -1857,8 +2036,68 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /**
+     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
+     * request doesn't have to cover a handshake.
+     */
+    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
+        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
+        private static final int MAX_CLIENTS = 4;
+
+        /**
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
+         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         *
+         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
+         */
+        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
+                throws ExecutionException, InterruptedException {
+            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
+            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
+            try {
+                while (true) {
+                    // The oldest clients stay, because a slow handshake needs all of its time.
+                    if (racing.size() == MAX_CLIENTS) {
+                        racing.removeLast().close(Duration.ZERO);
+                    }
+
+                    Admin client = newClient.get();
+                    racing.add(client);
+                    var response = client.describeCluster().nodes();
+                    response.whenComplete((nodes, error) -> {
+                        if (racing.contains(client)) {
+                            finished.add(Map.entry(client, response));
+                        }
+                    });
+
+                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
+                    if (first != null && racing.contains(first.getKey())) {
+                        first.getValue().get();
+                        racing.remove(first.getKey());
+                        return new ConnectedAdmin(first.getKey());
+                    }
+                }
+            } finally {
+                racing.forEach(loser -> loser.close(Duration.ZERO));
+            }
+        }
+
+        /** This doesn't wait for the nodes that don't respond. */
+        @Override
+        public void close() {
+            admin.close(Duration.ZERO);
+        }
+    }
+
     /** Turns the options that select a cluster into client properties. */
     public static class ConnectionOptions {
+        /** These commands accept the options of this class, and use a running cluster. */
+        private static final String CLUSTER_COMMANDS =
+                "create-topic|find-controller|watch-.*|health|probe|check-.*|resilient-.*|perf|consumer-perf|dashboard";
+
+        /** These commands also need to know where the nodes run. */
+        private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
+
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -1882,6 +2121,9 @@ public class KillNode implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
+        /** Whether a property on the command line has replaced the address. */
+        private boolean isAddressOverridden;
+
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
@@ -1900,11 +2142,35 @@ public class KillNode implements Callable<Integer> {
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
-            return clientsFor(properties);
+            return adopt(properties);
+        }
+
+        /** Returns the user's options that make another command use the same cluster. Variables apply to it anyway. */
+        List<String> optionsFor(String command, CommandLine.ParseResult typed) {
+            List<String> options = new ArrayList<>();
+            if (typed == null || !command.matches(CLUSTER_COMMANDS + "|" + NODE_COMMANDS)) {
+                return options;
+            }
+
+            if (typed.hasMatchedOption("-b") || isAddressOverridden) {
+                options.addAll(List.of("-b", bootstrapServer));
+            }
+            if (commandConfig != null
+                    && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
+                options.addAll(List.of("--command-config", commandConfig.toString()));
+            }
+            for (String name : List.of("--runtime", "--data-dir")) {
+                if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+                    options.addAll(List.of(
+                            name,
+                            typed.matchedOption(name).originalStringValues().get(0)));
+                }
+            }
+            return options;
         }
 
         /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
-        public Clients clientsFor(Properties properties) {
+        private Clients adopt(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
             // Kafka ignores the case of the protocol, and the spaces around it.
@@ -1953,6 +2219,23 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
+        }
+    }
+
+    /** Creates threads that don't keep the JVM alive. */
+    public static final class Daemons {
+        public static Thread start(String name, Runnable task) {
+            Thread thread = named(name).newThread(task);
+            thread.start();
+            return thread;
+        }
+
+        public static ThreadFactory named(String name) {
+            return task -> {
+                Thread thread = new Thread(task, name);
+                thread.setDaemon(true);
+                return thread;
+            };
         }
     }
 
@@ -2121,7 +2404,7 @@ public class KillNode implements Callable<Integer> {
          */
         private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
             try {
-                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
             } catch (ConnectException | NoRouteToHostException e) {
                 throw e;
             } catch (SocketTimeoutException | SocketException | EOFException e) {
@@ -2134,13 +2417,7 @@ public class KillNode implements Callable<Integer> {
 
         private static boolean respondsToTlsHello(Node node, int timeoutMs) {
             try (Socket socket = connect(node, timeoutMs)) {
-                // The hello includes the host name, by which a proxy may choose the broker.
-                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-                engine.setUseClientMode(true);
-                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-                engine.wrap(ByteBuffer.allocate(0), hello);
-                socket.getOutputStream().write(hello.array(), 0, hello.position());
-
+                socket.getOutputStream().write(tlsHello(node));
                 int recordType = socket.getInputStream().read();
                 return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
             } catch (IOException | NoSuchAlgorithmException e) {
@@ -2148,21 +2425,77 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
+        /** The hello includes the host name, by which a proxy may choose the broker. */
+        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            return Arrays.copyOf(hello.array(), hello.position());
+        }
+
+        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
+        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
+                throws InterruptedException {
+            List<Callable<RoundTrip>> measurements = new ArrayList<>();
+            for (Node node : nodes) {
+                measurements.add(() -> {
+                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
+                    // A single measurement may include a pause of either JVM.
+                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
+                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
+                });
+            }
+
+            ExecutorService threads = Executors.newCachedThreadPool();
+            try {
+                return Optional.of(threads.invokeAny(measurements));
+            } catch (ExecutionException noResponse) {
+                return Optional.empty();
+            } finally {
+                threads.shutdown();
+            }
+        }
+
+        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
+            try (Socket socket = connect(node, timeoutMs)) {
+                socket.getOutputStream().write(greeting);
+                long sentNanos = System.nanoTime();
+                if (socket.getInputStream().read() < 0) {
+                    throw new EOFException();
+                }
+                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+            }
+        }
+
+        private static AbstractRequest versionsRequest() {
+            return new ApiVersionsRequest.Builder().build((short) 0);
+        }
+
+        private static RequestHeader headerOf(AbstractRequest request) {
+            return new RequestHeader(request.apiKey(), request.version(), "", 1);
+        }
+
+        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
+        private static byte[] frame(AbstractRequest request) {
+            ByteBuffer body = request.serializeWithHeader(headerOf(request));
+            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                    .putInt(body.remaining())
+                    .put(body)
+                    .array();
+        }
+
         /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(question.remaining());
-                out.write(question.array(), 0, question.remaining());
+                socket.getOutputStream().write(frame(request));
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
                 int firstByte = size >>> 24;
                 if (firstByte != 0) {
                     throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
                 }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
             }
         }
 
@@ -2182,6 +2515,34 @@ public class KillNode implements Callable<Integer> {
                 }
             }
             throw failure;
+        }
+    }
+
+    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    public static final class EventFile {
+        /** Opening the file again from time to time lets the user rotate it. */
+        private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
+
+        private OutputStream stream;
+        private long openedNanos;
+
+        synchronized void appendLine(File file, String line) throws IOException {
+            if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
+                // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
+                try (OutputStream previous = stream) {
+                    stream = null;
+                    stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
+                    openedNanos = System.nanoTime();
+                }
+            }
+            stream.write((line + "\n").getBytes(UTF_8));
+        }
+
+        /** A later line opens the file again. */
+        synchronized void release() throws IOException {
+            try (OutputStream previous = stream) {
+                stream = null;
+            }
         }
     }
 
@@ -2235,6 +2596,173 @@ public class KillNode implements Callable<Integer> {
 
         static Throwable rootCause(Throwable e) {
             return e.getCause() == null ? e : rootCause(e.getCause());
+        }
+    }
+
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(0, texts.footer()));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+            }
+
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                Optional<String> mixinTitle = mixinTitle(command, option);
+                if (mixinTitle.isPresent()) {
+                    title = mixinTitle.get();
+                } else if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    if (element.isAnnotationPresent(Group.class)) {
+                        titles.put(
+                                member.getDeclaringClass(),
+                                element.getAnnotation(Group.class).value());
+                    }
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /**
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
+         * forgets the group's earlier options if the user repeats one.
+         */
+        private static Optional<String> mixinTitle(
+                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
+            for (var mixin : command.mixins().entrySet()) {
+                if (mixin.getValue().options().contains(option)) {
+                    Optional<String> own =
+                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
+                    Object options = mixin.getValue().userObject();
+                    return options instanceof Output || options instanceof ConnectionOptions
+                            ? Optional.of(COMMON_GROUP)
+                            : mixinTitle(mixin.getValue(), option).or(() -> own);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(DESCRIPTION_COLUMN, description);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(int indent, String... paragraphs) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
         }
     }
 
@@ -2453,26 +2981,39 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
-        static String[] expandFiles(String... arguments) {
+        static String[] expandFiles(Consumer<String> onEmptyFile, String... arguments) {
             List<String> expanded = new ArrayList<>();
             for (String argument : arguments) {
-                expand(argument, expanded, new HashSet<>());
+                expand(argument, expanded, new HashSet<>(), onEmptyFile);
             }
             return expanded.toArray(String[]::new);
         }
 
-        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+        private static void expand(
+                String argument, List<String> expanded, Set<String> filesRead, Consumer<String> onEmptyFile) {
             if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
                 expanded.add(argument.replaceFirst("^@@", "@"));
             } else if (filesRead.add(argument)) {
                 try {
                     byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                     String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                    List<String> words = splitArguments(text);
+                    if (words.isEmpty()) {
+                        onEmptyFile.accept(argument);
+                    }
+                    words.forEach(word -> expand(word, expanded, filesRead, onEmptyFile));
                 } catch (IOException e) {
                     throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
             }
+        }
+
+        /** Replaces "-" with the words on stdin. */
+        public static List<String> expandStdin(Collection<String> arguments) {
+            return arguments.stream()
+                    .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
+                    .map(word -> word.replace(BYTE_ORDER_MARK, ""))
+                    .toList();
         }
 
         /** Splits the text of an argument file by picocli's rules for quotes and comments. */
@@ -2510,6 +3051,11 @@ public class KillNode implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
+        /** Matches the files of the repository that messages refer to. */
+        private static final Pattern OWN_FILE =
+                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
+                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+
         /** Zsh expands a word that starts with an equals sign. */
         private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
 
@@ -2522,9 +3068,36 @@ public class KillNode implements Callable<Integer> {
                 "watch-isr", "WatchIsr.java",
                 "resilient-producer", "ResilientProducer.java");
 
+        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
+        public static String adapt(String message) {
+            String javaCommand = System.getProperty("sun.java.command", "");
+            return OWN_FILE.matcher(adaptCommands(message))
+                    .replaceAll(file ->
+                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        }
+
+        /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
+        static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
+            if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+                return message;
+            }
+
+            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
+                    .matcher(message)
+                    .replaceAll(suggestion -> {
+                        String name = suggestion.group(1);
+                        return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+                    });
+        }
+
         /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
         static String adaptCommands(String message) {
-            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
+            return mayQuoteLauncher() ? message : rewrite(message);
+        }
+
+        private static boolean mayQuoteLauncher() {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER);
         }
 
         private static String rewrite(String message) {
@@ -2614,6 +3187,11 @@ public class KillNode implements Callable<Integer> {
             return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
         }
 
+        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
+        static boolean isAt(String addresses) {
+            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        }
+
         static String addresses() {
             try {
                 Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
@@ -2683,36 +3261,103 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * Reads min.insync.replicas. Unless a topic has its own value, each leader applies its own default. That
-     * default can differ between brokers, and it even overrides a cluster-wide dynamic value.
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
      */
-    public static final class MinIsrSetting {
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
         private static final String NAME = "min.insync.replicas";
 
-        /** Returns the value in the settings of a topic or a broker. A broker may omit it. */
-        public static OptionalInt of(Config settings) {
-            ConfigEntry entry = settings.get(NAME);
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        /**
+         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its own
+         * value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
+         */
+        public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
+                throws ExecutionException, InterruptedException {
+            if (inherited.isEmpty() || brokerIds.isEmpty()) {
+                return this;
+            }
+
+            var brokers =
+                    brokerIds.stream().map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)));
+            int highest = admin.describeConfigs(brokers.toList()).all().get().values().stream()
+                    .flatMapToInt(settings -> valueIn(settings.get(NAME)).stream())
+                    .max()
+                    .orElse(0);
+
+            Map<String, Integer> raised = new HashMap<>(byTopic);
+            inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
+            return new MinIsrs(raised, inherited, unreported, failures);
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
             boolean isNumber =
                     entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
             return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
-        }
-
-        /** Returns true if the topic has its own value, which is the same on every broker. */
-        public static boolean isSetOnTopic(Config topicSettings) {
-            ConfigEntry entry = topicSettings.get(NAME);
-            return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
-        }
-
-        /** Returns the highest default of these brokers, or 0 if none of them reports one. */
-        public static int highestDefault(Admin admin, Collection<Integer> brokerIds)
-                throws ExecutionException, InterruptedException {
-            List<ConfigResource> brokers = brokerIds.stream()
-                    .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
-                    .toList();
-            return admin.describeConfigs(brokers).all().get().values().stream()
-                    .flatMapToInt(settings -> of(settings).stream())
-                    .max()
-                    .orElse(0);
         }
     }
 
@@ -2857,47 +3502,8 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /**
-     * Lists the options of each mixin under the mixin's name. An {@code @ArgGroup} would also print a heading, but it
-     * silently forgets the group's earlier options if the user repeats one.
-     */
-    public static final class OptionGroups {
-        public static void install(CommandLine line) {
-            line.getHelpSectionMap().remove("optionListHeading");
-            line.getHelpSectionMap().put("optionList", help -> render(help, "Options", help.commandSpec()));
-        }
-
-        private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
-            var options = new ArrayList<>(group.options());
-            options.removeIf(option -> option.hidden());
-            StringBuilder subgroups = new StringBuilder();
-            group.mixins().forEach((name, mixin) -> {
-                if (isHeading(name)) {
-                    options.removeAll(mixin.options());
-                    subgroups.append(render(help, name, mixin));
-                }
-            });
-
-            String rows = help.optionListExcludingGroups(options);
-            return (rows.isEmpty() ? "" : help.createHeading("%n%s:%n", heading) + rows) + subgroups;
-        }
-
-        /** A mixin without a name of its own has the name of its field. */
-        static boolean isHeading(String mixinName) {
-            return Character.isUpperCase(mixinName.charAt(0));
-        }
-    }
-
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
-    @Command(
-            mixinStandardHelpOptions = true,
-            version = "kraft-lab " + Output.VERSION,
-            sortOptions = false,
-            abbreviateSynopsis = true,
-            headerHeading = "Examples:%n",
-            synopsisHeading = "%nUsage: ",
-            parameterListHeading = "%nArguments:%n",
-            optionListHeading = "%nOptions:%n")
+    @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
         public static final String VERSION = "0.3.0";
 
@@ -2905,7 +3511,12 @@ public class KillNode implements Callable<Integer> {
         static final int SOCKET = 0140000;
         private static final int FILE_TYPE_MASK = 0170000;
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+        private static final Pattern PLAIN_ASCII = Pattern.compile("[ -~]*");
+        private static final DateTimeFormatter TIMESTAMP =
+                new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
+
+        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
@@ -2927,32 +3538,71 @@ public class KillNode implements Callable<Integer> {
         /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
         public Executor writer = Runnable::run;
 
-        /** Prints a line of the result, unless the user asked for JSON. */
-        public void print(String line) {
+        /** Returns the options that a suggested command needs to reach the same cluster. */
+        Function<String, List<String>> optionsForAdvice = command -> List.of();
+
+        // A command may replace out and err with writers that draw a progress bar.
+        private PrintWriter originalOut;
+        private PrintWriter originalErr;
+        private volatile int errorColumns;
+
+        private final EventFile eventFile = new EventFile();
+
+        /** This is created for the first event, and then keeps what it has learned about each type of record. */
+        private JSON jackson;
+
+        void useStreams(PrintWriter stdout, PrintWriter stderr) {
+            out = stdout;
+            err = stderr;
+            originalOut = stdout;
+            originalErr = stderr;
+        }
+
+        /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
+        public void printSentence(String sentence) {
             if (!json) {
-                out.println(printable(line));
+                out.println(wrapForStdout(printable(sentence)));
             }
         }
 
-        /** Prints progress, a warning or an error. */
+        String wrapForStdout(String text) {
+            return text.length() <= ALWAYS_FITTING_COLUMNS
+                    ? text
+                    : TerminalWidth.wrap(text, TerminalWidth.of(originalOut));
+        }
+
+        /** Prints progress, a warning or an error. On a terminal, it is wrapped between words. */
         public void say(String format, Object... values) {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
-            err.println(Invocation.adaptCommands(printable(message)));
+            String text = Invocation.adapt(printable(Invocation.addOptions(message, optionsForAdvice)));
+            err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
+        }
+
+        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
+        private int errorWidth() {
+            if (errorColumns == 0) {
+                errorColumns = TerminalWidth.of(originalErr);
+            }
+            return errorColumns;
         }
 
         /** Writes an event, whose fields come from a record or a map. Null values are left out. */
         public synchronized void emit(String type, Object fields) {
             if (json || events != null) {
-                String time = timestamp(Instant.now());
+                Instant time = Instant.now();
                 writer.execute(() -> write(time, type, fields));
             }
         }
 
-        private void write(String time, String type, Object fields) {
+        private void write(Instant time, String type, Object fields) {
             try {
-                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-                String rest = jackson.asString(fields).substring("{".length());
-                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+                if (jackson == null) {
+                    jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                }
+
+                String start =
+                        "{\"ts\":\"" + timestamp(time) + "\",\"source\":\"" + spec.name() + "\",\"type\":\"" + type;
+                publish(printable(start + "\"," + jackson.asString(fields).substring("{".length())));
             } catch (IOException e) {
                 throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
@@ -2974,17 +3624,30 @@ public class KillNode implements Callable<Integer> {
                 out.println(event);
             }
             if (events != null) {
-                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+                eventFile.appendLine(events, event);
+            }
+        }
+
+        void closeEvents() {
+            try {
+                eventFile.release();
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
         }
 
         public static String timestamp(Instant time) {
-            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+            return TIMESTAMP.format(time);
         }
 
         /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
         public static String printable(Object value) {
-            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            String text = String.valueOf(value);
+            if (PLAIN_ASCII.matcher(text).matches()) {
+                return text;
+            }
+
+            Matcher control = CONTROL_CHARACTER.matcher(text);
             IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
             return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
         }
@@ -2999,15 +3662,192 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
+     * the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
+     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            return nodes == null
+                    ? List.of()
+                    : ClusterNodes.ids(nodes).stream().sorted().toList();
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
+        public boolean isOnlineIn(ImpactModel cluster) {
+            return cluster.inSyncReplicas(leader, isr, replicas) > 0;
+        }
+
+        /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
+        public boolean isWritableIn(ImpactModel cluster) {
+            return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    public static final class Phrases {
+        /** Returns a phrase such as "a, b, c and 7 more". */
+        public static String firstOf(Collection<?> items, int limit) {
+            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
+            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    public record RoundTrip(int ms) {
+        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
+        private static final int PER_REQUEST = 4;
+
+        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
+        private static final int PER_NEW_CLIENT = 24;
+
+        /** The timeouts for a local cluster already allow for this round trip. */
+        private static final int LOCAL_MS = 10;
+
+        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
+        public int forRequestMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
+        }
+
+        /** Returns the timeout for a request that has to connect and authenticate first. */
+        public int forHandshakeMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
+        }
+    }
+
     /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
     public static final class Runner {
         public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
         private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+        private static final int MAX_SUGGESTIONS = 3;
 
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+        private Consumer<String> onEmptyFile = argument -> {};
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -3017,9 +3857,10 @@ public class KillNode implements Callable<Integer> {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                     .setExecutionStrategy(this::execute)
-                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+            HelpLayout.install(commandLine);
+            output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
         }
 
         /** Sets how long Ctrl-C waits for the command. The limit may depend on options that aren't parsed yet. */
@@ -3029,8 +3870,7 @@ public class KillNode implements Callable<Integer> {
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
         public int run(PrintWriter out, PrintWriter err, String... args) {
-            output.out = out;
-            output.err = err;
+            output.useStreams(out, err);
             commandLine.setOut(out).setErr(err);
 
             Thread worker = Thread.currentThread();
@@ -3044,8 +3884,9 @@ public class KillNode implements Callable<Integer> {
 
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
-                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, args) : args;
                 int code = commandLine.setExpandAtFiles(false).execute(expanded);
+                output.closeEvents();
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -3078,10 +3919,42 @@ public class KillNode implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
-        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private int explainUsage(String message) {
-            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
-            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        private int explainUsage(CommandLine.ParameterException e) {
+            String message = withTypedChoices(e.getMessage()) + " (see --help)";
+            if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+                List<String> similar = similarOptions(unmatched);
+                message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+            }
+            return explain(new Exit(USAGE, message));
+        }
+
+        /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
+        private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
+            char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
+            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
+            for (String name : e.getSuggestions()) {
+                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
+                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
+                    bySharedLength
+                            .computeIfAbsent(length, any -> new ArrayList<>())
+                            .add(name);
+                }
+            }
+            return bySharedLength.isEmpty()
+                    ? List.of()
+                    : bySharedLength.lastEntry().getValue().stream()
+                            .limit(MAX_SUGGESTIONS)
+                            .toList();
+        }
+
+        /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
+        private static String withTypedChoices(String message) {
+            Matcher list = Pattern.compile("(?<=expected one of \\[)[^]]*").matcher(message);
+            return list.replaceAll(choices -> {
+                String withoutJavaNames = choices.group().replaceAll("\\b[A-Z_]+, (?=[a-z])", "");
+                return Matcher.quoteReplacement(withoutJavaNames.toLowerCase(Locale.ROOT));
+            });
         }
 
         private int explain(Exception problem) {
@@ -3172,6 +4045,102 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException e) {
                 return false;
             }
+        }
+    }
+
+    /** Measures the terminal's width, and wraps lines that exceed it. */
+    public static final class TerminalWidth {
+        /** The width of a file, a pipe, or a writer supplied by another script. */
+        public static final int NO_LIMIT = Integer.MAX_VALUE;
+
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
+        private static final int HANGING_INDENT_COLUMNS = 2;
+
+        /** A table cell would be hard to read if it were wrapped into fewer columns. */
+        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
+
+        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
+        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
+
+        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
+        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
+
+        /**
+         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
+         * it follows a colon at the end of the line.
+         */
+        private static final Pattern WORD =
+                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
+
+        record Size(int rows, int columns) {}
+
+        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
+        public static int of(PrintWriter stream) {
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
+        }
+
+        /**
+         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
+         * with backslashes, so it can still be copied.
+         *
+         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
+         * row is returned unchanged for the caller to truncate.
+         */
+        public static String wrap(String line, int width) {
+            if (length(line) <= width) {
+                return line;
+            }
+
+            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
+            if (leadingCells.lookingAt()) {
+                int cellStart = leadingCells.end();
+                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
+                        ? line
+                        : wrapFrom(line, cellStart, cellStart, width);
+            }
+
+            int textStart = line.length() - line.stripLeading().length();
+            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+        }
+
+        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
+            String text = line.substring(start);
+            String continuation = text.startsWith("$ ") ? " \\" : "";
+
+            StringBuilder wrapped = new StringBuilder();
+            StringBuilder current = new StringBuilder(line.substring(0, start));
+            boolean isFirstWord = true;
+            for (String word :
+                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
+                if (isFirstWord) {
+                    current.append(word);
+                    isFirstWord = false;
+                } else if (length(current + " " + word) + continuation.length() > width) {
+                    wrapped.append(current).append(continuation).append('\n');
+                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+                } else {
+                    current.append(' ').append(word);
+                }
+            }
+            return wrapped.append(current).toString();
+        }
+
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
+            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
+            } catch (IOException | NoSuchElementException e) {
+                return fallback;
+            }
+        }
+
+        private static int length(String text) {
+            return text.codePointCount(0, text.length());
         }
     }
 

@@ -20,7 +20,11 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.management.*;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -28,6 +32,7 @@ import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
@@ -67,14 +72,16 @@ import picocli.CommandLine.TypeConversionException;
  * callback is the service time. It isn't enough: while send() blocks, the next records wait without being timed, which
  * is called coordinated omission. At a limited rate, this script therefore also measures the response time, which
  * starts when a record was due. Every record is counted, in microseconds of the monotonic clock.
+ *
+ * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
  */
 @Command(
         name = "perf",
         header = {
-            "  ./jbang perf --topic test_topic --num-records 100000 \\",
-            "      --throughput -1 --record-size 1000",
-            "  ./jbang perf --topic test_topic --duration 30s --throughput 2000 \\",
-            "      --record-size 1000 --slo p99=50ms"
+            "./jbang perf --topic test_topic --num-records 100000 \\",
+            "    --throughput -1 --record-size 1000",
+            "./jbang perf --topic test_topic --duration 30s --throughput 2000 \\",
+            "    --record-size 1000 --slo p99=50ms"
         },
         description = {
             "Sends records to a topic, and measures throughput and latency. It accepts the "
@@ -119,10 +126,10 @@ public class PerfTest implements Callable<Integer> {
     @Mixin(name = "Measurement")
     MeasurementOptions measurement = new MeasurementOptions();
 
-    @Mixin(name = "Connection")
+    @Mixin
     ConnectionOptions connection = new ConnectionOptions();
 
-    @Mixin(name = "Output")
+    @Mixin
     Output output = new Output();
 
     Connector connector = new Connector();
@@ -141,7 +148,6 @@ public class PerfTest implements Callable<Integer> {
         runner.commandLine.setOverwrittenOptionsAllowed(true).setAbbreviatedOptionsAllowed(true);
         runner.commandLine.registerConverter(Instant.class, PerfTest::parseStartTime);
         Numbers.registerConverters(runner.commandLine);
-        OptionGroups.install(runner.commandLine);
         return runner;
     }
 
@@ -641,7 +647,7 @@ public class PerfTest implements Callable<Integer> {
             long finished = meter.acknowledged() + failed;
             long due = schedule.dueWithin(elapsedNanos);
             if (silence.hasBegun(elapsedNanos, finished, due)) {
-                listener.onSilence();
+                listener.onSilence(workload.topics());
             }
 
             long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
@@ -714,7 +720,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Gives the engine its access to Kafka. Tests substitute clients with known delays. */
     public static class Connector {
-        private static final long MAX_LOOKUP_MS = 30_000;
 
         public Producer<byte[], byte[]> producer(Properties config) {
             return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
@@ -727,7 +732,7 @@ public class PerfTest implements Callable<Integer> {
         /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */
         public Optional<String> checkTopics(Clients clients, List<String> topics, Listener listener) throws Exception {
             clients.usableAddresses();
-            long ms = Math.min(clients.timeout().toMillis(), MAX_LOOKUP_MS);
+            int ms = clients.timeoutMs();
             var limits = Map.of("default.api.timeout.ms", ms, "request.timeout.ms", ms, "retries", Integer.MAX_VALUE);
             Admin admin = Clients.create(Admin::create, clients.propertiesWith(limits));
             try {
@@ -784,7 +789,7 @@ public class PerfTest implements Callable<Integer> {
 
         default void onProgress(Progress progress) {}
 
-        default void onSilence() {}
+        default void onSilence(List<String> topics) {}
 
         /** This is called on a client's thread, once for each type of error. */
         default void onNewError(Exception error, Duration waited) {}
@@ -1248,7 +1253,8 @@ public class PerfTest implements Callable<Integer> {
             this.topic = topic;
             isTransactional = producer.containsKey("transactional.id");
             header = ordered("ranges", FORMAT_VERSION, "run", Long.toHexString(runId), "topics", List.of(topic));
-            header.putAll(ordered("acks", producer.getOrDefault("acks", "all"), "transactional", isTransactional));
+            String acks = Acks.nameOf(producer.getOrDefault("acks", "all").toString());
+            header.putAll(ordered("acks", acks, "transactional", isTransactional));
             header.putAll(ordered("topicId", topicId, "ts", Output.timestamp(Instant.now())));
         }
 
@@ -1596,7 +1602,7 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "REGEX",
                 description = "The regular expression that separates the values in --payload-file (default: a line "
                         + "break).")
-        String delimiter = "\\r?\\n";
+        String delimiter = LINE_BREAK;
 
         @Option(names = "--payload-monotonic", description = "Use the numbers 0, 1, 2 and so on as record values.")
         boolean monotonic;
@@ -1872,6 +1878,9 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /** A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool. */
+    public static final String LINE_BREAK = "\\r?\\n";
+
     /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
     public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
         // The text and its parts need several times as much memory as the file.
@@ -1885,8 +1894,9 @@ public class PerfTest implements Callable<Integer> {
             Optional<String> unicode = InputParser.decodeUnicode(bytes);
             Charset charset = unicode.isPresent() ? UTF_8 : ISO_8859_1;
             String text = unicode.orElseGet(() -> new String(bytes, charset));
+            String separator = delimiter.equals(LINE_BREAK) && !text.contains("\n") ? "\r" : delimiter;
             Stream<String> parts =
-                    text.isEmpty() ? Stream.of() : Pattern.compile(delimiter).splitAsStream(text);
+                    text.isEmpty() ? Stream.of() : Pattern.compile(separator).splitAsStream(text);
             return parts.map(part -> part.getBytes(charset)).toArray(byte[][]::new);
         }
     }
@@ -1947,9 +1957,9 @@ public class PerfTest implements Callable<Integer> {
 
         /** The search for the cause has its own thread, because it would delay the intervals. */
         @Override
-        public void onSilence() {
+        public void onSilence(List<String> topics) {
             String notice = "Records aren't being acknowledged. ";
-            new Thread(() -> messages.accept(notice + ClientHints.explainSilence(clients))).start();
+            new Thread(() -> messages.accept(notice + StallDiagnosis.explain(clients, topics))).start();
         }
     }
 
@@ -2011,10 +2021,12 @@ public class PerfTest implements Callable<Integer> {
         private final Terminal terminal = Terminal.on(output.err);
         private final OptionalInt columns = Terminal.columns(output.out);
         private final List<String> csvColumns = new ArrayList<>();
+        private final List<String> topics;
         private boolean isWarmingUp = hasWarmup;
 
         Report(Clients clients, Settings settings) {
             super(clients, connection.commandConfig, settings.pace, output::say);
+            topics = settings.workload.topics();
             output.out = terminal.above(output.out);
             output.err = terminal.above(output.err);
         }
@@ -2087,11 +2099,12 @@ public class PerfTest implements Callable<Integer> {
             fileErrors.forEach(messages);
             missed.forEach(messages);
 
-            if (run.interrupted) {
-                return output.out.checkError() ? OK : INTERRUPTED;
-            } else if (run.records() == 0) {
+            // A reader that closes the pipe, as head does, only shortens the run. The result still decides the code.
+            if (run.interrupted && !output.out.checkError()) {
+                return INTERRUPTED;
+            } else if (run.records() == 0 && (!run.interrupted || run.failed() > 0)) {
                 return ALL_FAILED;
-            } else if (run.read != null && run.read.missing > 0) {
+            } else if (run.read != null && run.read.missing > 0 && !run.interrupted) {
                 return INCOMPLETE;
             } else if (!missed.isEmpty()) {
                 return MISSED;
@@ -2123,7 +2136,7 @@ public class PerfTest implements Callable<Integer> {
             if (run.failed() > 0) {
                 String which = run.records() == 0 ? "Every send" : run.failed() + " of " + sends + " sends";
                 boolean hasTimeouts = result.errors.containsKey(Result.TIMEOUT);
-                String cause = hasTimeouts ? " " + ClientHints.explainSilence(clients) : "";
+                String cause = hasTimeouts ? " " + StallDiagnosis.explain(clients, topics) : "";
                 output.say("%s failed (%s).%s", which, Formats.errors(result), cause);
             }
             if (run.read != null) {
@@ -2334,6 +2347,62 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /** Gives each value of the producer's acks setting one spelling. In Kafka, -1 means the same as "all". */
+    public static final class Acks implements CommandLine.ITypeConverter<String> {
+        public static String nameOf(String value) {
+            return value.strip().equals("-1") ? "all" : value.strip();
+        }
+
+        @Override
+        public String convert(String value) {
+            return nameOf(value);
+        }
+    }
+
+    /**
+     * A partition that isn't healthy.
+     *
+     * @param liveIsr the in-sync replicas on live brokers
+     * @param missing the replicas that are out of sync or down
+     */
+    public record AffectedPartition(
+            PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
+        /**
+         * Returns the unhealthy partitions, with the most severe first.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public static List<AffectedPartition> worstFirst(
+                List<PartitionReplicas> partitions, Set<Integer> downBrokers, boolean canElectLeader) {
+            List<AffectedPartition> affected = new ArrayList<>();
+            for (PartitionReplicas partition : partitions) {
+                PartitionState state = partition.state(downBrokers, canElectLeader);
+                if (state != PartitionState.HEALTHY) {
+                    affected.add(new AffectedPartition(
+                            partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
+                }
+            }
+
+            affected.sort(Comparator.comparing(AffectedPartition::state)
+                    .thenComparing(AffectedPartition::topic)
+                    .thenComparing(AffectedPartition::partition));
+            return affected;
+        }
+
+        public String topic() {
+            return replicas.topic();
+        }
+
+        public int partition() {
+            return replicas.partition().partition();
+        }
+
+        /** Returns Kafka's name for the partition, such as orders-0. */
+        public String name() {
+            return replicas.partition().toString();
+        }
+    }
+
     /** Parses options that specify a size in bytes. As a size, 16k means 16,384; as a count, it means 16,000. */
     public static final class ByteSize {
         private static final Pattern SIZE = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE);
@@ -2360,7 +2429,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Explains two problems that a Kafka client doesn't: a misspelled property, and missing acknowledgements. */
+    /** Parses client properties, and notices misspelled ones. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
         private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
@@ -2370,9 +2439,6 @@ public class PerfTest implements Callable<Integer> {
 
         /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
         private static final double MIN_SIMILARITY = 0.65;
-
-        private static final int LOOKUP_MS = 3_000;
-        private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
         public static Map<String, String> parse(List<String> pairs) {
@@ -2417,24 +2483,6 @@ public class PerfTest implements Callable<Integer> {
                     .count();
             return shared / (written.length() - 1.0) - other.length() / 10_000.0;
         }
-
-        /** Names the bootstrap and advertised addresses that don't respond. This can take several seconds. */
-        static String explainSilence(Clients clients) {
-            List<Node> nodes = Endpoint.parse(clients.addresses());
-            var timeouts = Map.of("default.api.timeout.ms", LOOKUP_MS, "request.timeout.ms", LOOKUP_MS);
-            try (Admin admin = clients.admin(timeouts)) {
-                nodes.addAll(admin.describeCluster().nodes().get());
-            } catch (Exception e) {
-                // The bootstrap addresses can still be probed.
-            }
-
-            String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
-            var silent = Endpoint.probeAll(nodes, PROBE_TIMEOUT_MS, protocol);
-            silent.remove(Endpoint.USABLE);
-            return silent.isEmpty()
-                    ? "Run './jbang watch-isr' to see which partitions are affected."
-                    : "There is no response from " + String.join(",", silent.values()) + ".";
-        }
     }
 
     /**
@@ -2444,6 +2492,7 @@ public class PerfTest implements Callable<Integer> {
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
         private static final int PROBE_TIMEOUT_MS = 1_500;
+        private static final int MAX_ROUND_TRIP_MS = 5_000;
 
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
@@ -2451,6 +2500,27 @@ public class PerfTest implements Callable<Integer> {
 
         public String protocol() {
             return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        public int timeoutMs() {
+            return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        }
+
+        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
+        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
+            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
+            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
+        }
+
+        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
+        public RoundTrip measureRoundTrip() throws InterruptedException {
+            return findRoundTrip().orElse(new RoundTrip(0));
+        }
+
+        /** Waits up to the timeout for a broker that responds. */
+        public ConnectedAdmin connectAdmin(RoundTrip roundTrip) throws ExecutionException, InterruptedException {
+            String usable = usableAddresses(Endpoint.SILENT);
+            return ConnectedAdmin.race(() -> adminAt("bootstrap.servers", usable, timeoutMs()), roundTrip);
         }
 
         /** Returns a copy of the client properties with the overrides applied. */
@@ -2472,9 +2542,22 @@ public class PerfTest implements Callable<Integer> {
             return create(Admin::create, config);
         }
 
+        /** Connects without a probe. The property is bootstrap.servers, or bootstrap.controllers (KIP-919). */
+        public Admin adminAt(String property, String addresses, int timeoutMs) {
+            var config = propertiesWith(Map.of("request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
+            config.remove("bootstrap.servers");
+            config.put(property, addresses);
+            return create(Admin::create, config);
+        }
+
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
+                found = probePatiently(found);
+            }
+
             if (found.containsKey(Endpoint.USABLE)) {
                 return found.get(Endpoint.USABLE);
             }
@@ -2486,6 +2569,45 @@ public class PerfTest implements Callable<Integer> {
 
             var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
             throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
+        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
+            Map<Endpoint.State, String> found = firstResult;
+            long attemptMs = PROBE_TIMEOUT_MS;
+            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
+                long startNanos = System.nanoTime();
+                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
+                if (attemptMs <= PROBE_TIMEOUT_MS) {
+                    break;
+                }
+
+                found = probeInterruptibly((int) attemptMs);
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
+                    // No probe has timed out, so more time wouldn't help.
+                    break;
+                }
+            }
+            return found;
+        }
+
+        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
+        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
+            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
+            Daemons.start("probes", probes);
+            try {
+                return probes.get();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw new CompletionException(e.getCause());
+            }
+        }
+
+        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
+        private int patienceMs() {
+            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -2502,8 +2624,108 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /** Lists the brokers of a cluster, and reads their settings. */
+    public static final class ClusterNodes {
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
+        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
+                }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+            }
+        }
+
+        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
+            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+            try {
+                return response.all().get().get(resource).entries().stream()
+                        .filter(entry -> entry.value() != null)
+                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+            } catch (ExecutionException e) {
+                return Map.of();
+            }
+        }
+
+        public static List<Integer> ids(Collection<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        }
+    }
+
+    /**
+     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
+     * request doesn't have to cover a handshake.
+     */
+    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
+        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
+        private static final int MAX_CLIENTS = 4;
+
+        /**
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
+         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         *
+         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
+         */
+        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
+                throws ExecutionException, InterruptedException {
+            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
+            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
+            try {
+                while (true) {
+                    // The oldest clients stay, because a slow handshake needs all of its time.
+                    if (racing.size() == MAX_CLIENTS) {
+                        racing.removeLast().close(Duration.ZERO);
+                    }
+
+                    Admin client = newClient.get();
+                    racing.add(client);
+                    var response = client.describeCluster().nodes();
+                    response.whenComplete((nodes, error) -> {
+                        if (racing.contains(client)) {
+                            finished.add(Map.entry(client, response));
+                        }
+                    });
+
+                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
+                    if (first != null && racing.contains(first.getKey())) {
+                        first.getValue().get();
+                        racing.remove(first.getKey());
+                        return new ConnectedAdmin(first.getKey());
+                    }
+                }
+            } finally {
+                racing.forEach(loser -> loser.close(Duration.ZERO));
+            }
+        }
+
+        /** This doesn't wait for the nodes that don't respond. */
+        @Override
+        public void close() {
+            admin.close(Duration.ZERO);
+        }
+    }
+
     /** Turns the options that select a cluster into client properties. */
     public static class ConnectionOptions {
+        /** These commands accept the options of this class, and use a running cluster. */
+        private static final String CLUSTER_COMMANDS =
+                "create-topic|find-controller|watch-.*|health|probe|check-.*|resilient-.*|perf|consumer-perf|dashboard";
+
+        /** These commands also need to know where the nodes run. */
+        private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
+
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -2527,6 +2749,9 @@ public class PerfTest implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
+        /** Whether a property on the command line has replaced the address. */
+        private boolean isAddressOverridden;
+
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
@@ -2545,11 +2770,41 @@ public class PerfTest implements Callable<Integer> {
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
-            return clientsFor(properties);
+            return adopt(properties);
+        }
+
+        /** Returns the clients for resolved properties, after the command has added its own. */
+        public Clients clientsFor(Properties properties) {
+            isAddressOverridden |= !properties.getProperty("bootstrap.servers").equals(bootstrapServer);
+            return adopt(properties);
+        }
+
+        /** Returns the user's options that make another command use the same cluster. Variables apply to it anyway. */
+        List<String> optionsFor(String command, CommandLine.ParseResult typed) {
+            List<String> options = new ArrayList<>();
+            if (typed == null || !command.matches(CLUSTER_COMMANDS + "|" + NODE_COMMANDS)) {
+                return options;
+            }
+
+            if (typed.hasMatchedOption("-b") || isAddressOverridden) {
+                options.addAll(List.of("-b", bootstrapServer));
+            }
+            if (commandConfig != null
+                    && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
+                options.addAll(List.of("--command-config", commandConfig.toString()));
+            }
+            for (String name : List.of("--runtime", "--data-dir")) {
+                if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+                    options.addAll(List.of(
+                            name,
+                            typed.matchedOption(name).originalStringValues().get(0)));
+                }
+            }
+            return options;
         }
 
         /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
-        public Clients clientsFor(Properties properties) {
+        private Clients adopt(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
             // Kafka ignores the case of the protocol, and the spaces around it.
@@ -2592,6 +2847,23 @@ public class PerfTest implements Callable<Integer> {
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
+        }
+    }
+
+    /** Creates threads that don't keep the JVM alive. */
+    public static final class Daemons {
+        public static Thread start(String name, Runnable task) {
+            Thread thread = named(name).newThread(task);
+            thread.start();
+            return thread;
+        }
+
+        public static ThreadFactory named(String name) {
+            return task -> {
+                Thread thread = new Thread(task, name);
+                thread.setDaemon(true);
+                return thread;
+            };
         }
     }
 
@@ -2703,7 +2975,7 @@ public class PerfTest implements Callable<Integer> {
          */
         private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
             try {
-                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
             } catch (ConnectException | NoRouteToHostException e) {
                 throw e;
             } catch (SocketTimeoutException | SocketException | EOFException e) {
@@ -2716,13 +2988,7 @@ public class PerfTest implements Callable<Integer> {
 
         private static boolean respondsToTlsHello(Node node, int timeoutMs) {
             try (Socket socket = connect(node, timeoutMs)) {
-                // The hello includes the host name, by which a proxy may choose the broker.
-                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-                engine.setUseClientMode(true);
-                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-                engine.wrap(ByteBuffer.allocate(0), hello);
-                socket.getOutputStream().write(hello.array(), 0, hello.position());
-
+                socket.getOutputStream().write(tlsHello(node));
                 int recordType = socket.getInputStream().read();
                 return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
             } catch (IOException | NoSuchAlgorithmException e) {
@@ -2730,21 +2996,77 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
+        /** The hello includes the host name, by which a proxy may choose the broker. */
+        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            return Arrays.copyOf(hello.array(), hello.position());
+        }
+
+        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
+        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
+                throws InterruptedException {
+            List<Callable<RoundTrip>> measurements = new ArrayList<>();
+            for (Node node : nodes) {
+                measurements.add(() -> {
+                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
+                    // A single measurement may include a pause of either JVM.
+                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
+                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
+                });
+            }
+
+            ExecutorService threads = Executors.newCachedThreadPool();
+            try {
+                return Optional.of(threads.invokeAny(measurements));
+            } catch (ExecutionException noResponse) {
+                return Optional.empty();
+            } finally {
+                threads.shutdown();
+            }
+        }
+
+        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
+            try (Socket socket = connect(node, timeoutMs)) {
+                socket.getOutputStream().write(greeting);
+                long sentNanos = System.nanoTime();
+                if (socket.getInputStream().read() < 0) {
+                    throw new EOFException();
+                }
+                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+            }
+        }
+
+        private static AbstractRequest versionsRequest() {
+            return new ApiVersionsRequest.Builder().build((short) 0);
+        }
+
+        private static RequestHeader headerOf(AbstractRequest request) {
+            return new RequestHeader(request.apiKey(), request.version(), "", 1);
+        }
+
+        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
+        private static byte[] frame(AbstractRequest request) {
+            ByteBuffer body = request.serializeWithHeader(headerOf(request));
+            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                    .putInt(body.remaining())
+                    .put(body)
+                    .array();
+        }
+
         /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(question.remaining());
-                out.write(question.array(), 0, question.remaining());
+                socket.getOutputStream().write(frame(request));
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
                 int firstByte = size >>> 24;
                 if (firstByte != 0) {
                     throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
                 }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
             }
         }
 
@@ -2764,6 +3086,34 @@ public class PerfTest implements Callable<Integer> {
                 }
             }
             throw failure;
+        }
+    }
+
+    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    public static final class EventFile {
+        /** Opening the file again from time to time lets the user rotate it. */
+        private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
+
+        private OutputStream stream;
+        private long openedNanos;
+
+        synchronized void appendLine(File file, String line) throws IOException {
+            if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
+                // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
+                try (OutputStream previous = stream) {
+                    stream = null;
+                    stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
+                    openedNanos = System.nanoTime();
+                }
+            }
+            stream.write((line + "\n").getBytes(UTF_8));
+        }
+
+        /** A later line opens the file again. */
+        synchronized void release() throws IOException {
+            try (OutputStream previous = stream) {
+                stream = null;
+            }
         }
     }
 
@@ -2820,6 +3170,173 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(0, texts.footer()));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+            }
+
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                Optional<String> mixinTitle = mixinTitle(command, option);
+                if (mixinTitle.isPresent()) {
+                    title = mixinTitle.get();
+                } else if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    if (element.isAnnotationPresent(Group.class)) {
+                        titles.put(
+                                member.getDeclaringClass(),
+                                element.getAnnotation(Group.class).value());
+                    }
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /**
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
+         * forgets the group's earlier options if the user repeats one.
+         */
+        private static Optional<String> mixinTitle(
+                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
+            for (var mixin : command.mixins().entrySet()) {
+                if (mixin.getValue().options().contains(option)) {
+                    Optional<String> own =
+                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
+                    Object options = mixin.getValue().userObject();
+                    return options instanceof Output || options instanceof ConnectionOptions
+                            ? Optional.of(COMMON_GROUP)
+                            : mixinTitle(mixin.getValue(), option).or(() -> own);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(DESCRIPTION_COLUMN, description);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(int indent, String... paragraphs) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
     /** Parses durations, client property files and argument files. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
@@ -2865,22 +3382,27 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
-        static String[] expandFiles(String... arguments) {
+        static String[] expandFiles(Consumer<String> onEmptyFile, String... arguments) {
             List<String> expanded = new ArrayList<>();
             for (String argument : arguments) {
-                expand(argument, expanded, new HashSet<>());
+                expand(argument, expanded, new HashSet<>(), onEmptyFile);
             }
             return expanded.toArray(String[]::new);
         }
 
-        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+        private static void expand(
+                String argument, List<String> expanded, Set<String> filesRead, Consumer<String> onEmptyFile) {
             if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
                 expanded.add(argument.replaceFirst("^@@", "@"));
             } else if (filesRead.add(argument)) {
                 try {
                     byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                     String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                    List<String> words = splitArguments(text);
+                    if (words.isEmpty()) {
+                        onEmptyFile.accept(argument);
+                    }
+                    words.forEach(word -> expand(word, expanded, filesRead, onEmptyFile));
                 } catch (IOException e) {
                     throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
@@ -2922,6 +3444,11 @@ public class PerfTest implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
+        /** Matches the files of the repository that messages refer to. */
+        private static final Pattern OWN_FILE =
+                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
+                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+
         /** Zsh expands a word that starts with an equals sign. */
         private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
 
@@ -2934,9 +3461,36 @@ public class PerfTest implements Callable<Integer> {
                 "watch-isr", "WatchIsr.java",
                 "resilient-producer", "ResilientProducer.java");
 
+        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
+        public static String adapt(String message) {
+            String javaCommand = System.getProperty("sun.java.command", "");
+            return OWN_FILE.matcher(adaptCommands(message))
+                    .replaceAll(file ->
+                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        }
+
+        /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
+        static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
+            if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+                return message;
+            }
+
+            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
+                    .matcher(message)
+                    .replaceAll(suggestion -> {
+                        String name = suggestion.group(1);
+                        return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+                    });
+        }
+
         /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
         static String adaptCommands(String message) {
-            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
+            return mayQuoteLauncher() ? message : rewrite(message);
+        }
+
+        private static boolean mayQuoteLauncher() {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER);
         }
 
         private static String rewrite(String message) {
@@ -2972,6 +3526,19 @@ public class PerfTest implements Callable<Integer> {
                     return false;
                 }
             });
+        }
+
+        /** Returns the path at which the user finds a file of the repository. */
+        public static String locate(String file) {
+            if (isInClone()) {
+                return file;
+            }
+
+            Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
+            if (launcher.isAbsolute()) {
+                return quote(launcher.resolveSibling(file).toString());
+            }
+            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
         }
 
         private static boolean isInClone() {
@@ -3013,6 +3580,11 @@ public class PerfTest implements Callable<Integer> {
             return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
         }
 
+        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
+        static boolean isAt(String addresses) {
+            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        }
+
         static String addresses() {
             try {
                 Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
@@ -3038,6 +3610,125 @@ public class PerfTest implements Callable<Integer> {
             } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
+        }
+    }
+
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+
+    /**
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
+     */
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
         }
     }
 
@@ -3094,47 +3785,8 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /**
-     * Lists the options of each mixin under the mixin's name. An {@code @ArgGroup} would also print a heading, but it
-     * silently forgets the group's earlier options if the user repeats one.
-     */
-    public static final class OptionGroups {
-        public static void install(CommandLine line) {
-            line.getHelpSectionMap().remove("optionListHeading");
-            line.getHelpSectionMap().put("optionList", help -> render(help, "Options", help.commandSpec()));
-        }
-
-        private static String render(CommandLine.Help help, String heading, CommandLine.Model.CommandSpec group) {
-            var options = new ArrayList<>(group.options());
-            options.removeIf(option -> option.hidden());
-            StringBuilder subgroups = new StringBuilder();
-            group.mixins().forEach((name, mixin) -> {
-                if (isHeading(name)) {
-                    options.removeAll(mixin.options());
-                    subgroups.append(render(help, name, mixin));
-                }
-            });
-
-            String rows = help.optionListExcludingGroups(options);
-            return (rows.isEmpty() ? "" : help.createHeading("%n%s:%n", heading) + rows) + subgroups;
-        }
-
-        /** A mixin without a name of its own has the name of its field. */
-        static boolean isHeading(String mixinName) {
-            return Character.isUpperCase(mixinName.charAt(0));
-        }
-    }
-
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
-    @Command(
-            mixinStandardHelpOptions = true,
-            version = "kraft-lab " + Output.VERSION,
-            sortOptions = false,
-            abbreviateSynopsis = true,
-            headerHeading = "Examples:%n",
-            synopsisHeading = "%nUsage: ",
-            parameterListHeading = "%nArguments:%n",
-            optionListHeading = "%nOptions:%n")
+    @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
         public static final String VERSION = "0.3.0";
 
@@ -3142,7 +3794,12 @@ public class PerfTest implements Callable<Integer> {
         static final int SOCKET = 0140000;
         private static final int FILE_TYPE_MASK = 0170000;
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+        private static final Pattern PLAIN_ASCII = Pattern.compile("[ -~]*");
+        private static final DateTimeFormatter TIMESTAMP =
+                new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
+
+        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
@@ -3164,6 +3821,26 @@ public class PerfTest implements Callable<Integer> {
         /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
         public Executor writer = Runnable::run;
 
+        /** Returns the options that a suggested command needs to reach the same cluster. */
+        Function<String, List<String>> optionsForAdvice = command -> List.of();
+
+        // A command may replace out and err with writers that draw a progress bar.
+        private PrintWriter originalOut;
+        private PrintWriter originalErr;
+        private volatile int errorColumns;
+
+        private final EventFile eventFile = new EventFile();
+
+        /** This is created for the first event, and then keeps what it has learned about each type of record. */
+        private JSON jackson;
+
+        void useStreams(PrintWriter stdout, PrintWriter stderr) {
+            out = stdout;
+            err = stderr;
+            originalOut = stdout;
+            originalErr = stderr;
+        }
+
         /** Prints a line of the result, unless the user asked for JSON. */
         public void print(String line) {
             if (!json) {
@@ -3171,25 +3848,38 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Prints progress, a warning or an error. */
+        /** Prints progress, a warning or an error. On a terminal, it is wrapped between words. */
         public void say(String format, Object... values) {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
-            err.println(Invocation.adaptCommands(printable(message)));
+            String text = Invocation.adapt(printable(Invocation.addOptions(message, optionsForAdvice)));
+            err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
+        }
+
+        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
+        private int errorWidth() {
+            if (errorColumns == 0) {
+                errorColumns = TerminalWidth.of(originalErr);
+            }
+            return errorColumns;
         }
 
         /** Writes an event, whose fields come from a record or a map. Null values are left out. */
         public synchronized void emit(String type, Object fields) {
             if (json || events != null) {
-                String time = timestamp(Instant.now());
+                Instant time = Instant.now();
                 writer.execute(() -> write(time, type, fields));
             }
         }
 
-        private void write(String time, String type, Object fields) {
+        private void write(Instant time, String type, Object fields) {
             try {
-                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-                String rest = jackson.asString(fields).substring("{".length());
-                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+                if (jackson == null) {
+                    jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                }
+
+                String start =
+                        "{\"ts\":\"" + timestamp(time) + "\",\"source\":\"" + spec.name() + "\",\"type\":\"" + type;
+                publish(printable(start + "\"," + jackson.asString(fields).substring("{".length())));
             } catch (IOException e) {
                 throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
@@ -3200,17 +3890,30 @@ public class PerfTest implements Callable<Integer> {
                 out.println(event);
             }
             if (events != null) {
-                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+                eventFile.appendLine(events, event);
+            }
+        }
+
+        void closeEvents() {
+            try {
+                eventFile.release();
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
         }
 
         public static String timestamp(Instant time) {
-            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+            return TIMESTAMP.format(time);
         }
 
         /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
         public static String printable(Object value) {
-            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            String text = String.valueOf(value);
+            if (PLAIN_ASCII.matcher(text).matches()) {
+                return text;
+            }
+
+            Matcher control = CONTROL_CHARACTER.matcher(text);
             IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
             return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
         }
@@ -3225,15 +3928,182 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
+     * the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
+     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            return nodes == null
+                    ? List.of()
+                    : ClusterNodes.ids(nodes).stream().sorted().toList();
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    public static final class Phrases {
+        /** Returns a phrase such as "a, b, c and 7 more". */
+        public static String firstOf(Collection<?> items, int limit) {
+            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
+            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    public record RoundTrip(int ms) {
+        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
+        private static final int PER_REQUEST = 4;
+
+        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
+        private static final int PER_NEW_CLIENT = 24;
+
+        /** The timeouts for a local cluster already allow for this round trip. */
+        private static final int LOCAL_MS = 10;
+
+        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
+        public int forRequestMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
+        }
+
+        /** Returns the timeout for a request that has to connect and authenticate first. */
+        public int forHandshakeMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
+        }
+    }
+
     /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
     public static final class Runner {
         public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
         private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+        private static final int MAX_SUGGESTIONS = 3;
 
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+        private Consumer<String> onEmptyFile = argument -> {};
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -3243,15 +4113,15 @@ public class PerfTest implements Callable<Integer> {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                     .setExecutionStrategy(this::execute)
-                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+            HelpLayout.install(commandLine);
+            output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
         }
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
         public int run(PrintWriter out, PrintWriter err, String... args) {
-            output.out = out;
-            output.err = err;
+            output.useStreams(out, err);
             commandLine.setOut(out).setErr(err);
 
             Thread worker = Thread.currentThread();
@@ -3265,8 +4135,9 @@ public class PerfTest implements Callable<Integer> {
 
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
-                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, args) : args;
                 int code = commandLine.setExpandAtFiles(false).execute(expanded);
+                output.closeEvents();
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -3299,10 +4170,42 @@ public class PerfTest implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
-        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private int explainUsage(String message) {
-            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
-            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        private int explainUsage(CommandLine.ParameterException e) {
+            String message = withTypedChoices(e.getMessage()) + " (see --help)";
+            if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+                List<String> similar = similarOptions(unmatched);
+                message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+            }
+            return explain(new Exit(USAGE, message));
+        }
+
+        /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
+        private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
+            char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
+            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
+            for (String name : e.getSuggestions()) {
+                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
+                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
+                    bySharedLength
+                            .computeIfAbsent(length, any -> new ArrayList<>())
+                            .add(name);
+                }
+            }
+            return bySharedLength.isEmpty()
+                    ? List.of()
+                    : bySharedLength.lastEntry().getValue().stream()
+                            .limit(MAX_SUGGESTIONS)
+                            .toList();
+        }
+
+        /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
+        private static String withTypedChoices(String message) {
+            Matcher list = Pattern.compile("(?<=expected one of \\[)[^]]*").matcher(message);
+            return list.replaceAll(choices -> {
+                String withoutJavaNames = choices.group().replaceAll("\\b[A-Z_]+, (?=[a-z])", "");
+                return Matcher.quoteReplacement(withoutJavaNames.toLowerCase(Locale.ROOT));
+            });
         }
 
         private int explain(Exception problem) {
@@ -3342,6 +4245,121 @@ public class PerfTest implements Callable<Integer> {
 
             output.say("These host names work only inside Docker. To reach the lab's cluster, run:");
             output.say("  %s", Invocation.command(commandLine.getCommandName(), corrected));
+        }
+    }
+
+    /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
+    public static final class StallDiagnosis {
+        private static final int LOOKUP_MS = 3_000;
+        private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int MAX_NAMES = 8;
+
+        private final Clients clients;
+        private final List<String> topics;
+        private final List<Node> brokers = new ArrayList<>();
+        private final List<PartitionReplicas> partitions = new ArrayList<>();
+
+        private StallDiagnosis(Clients clients, List<String> topics) {
+            this.clients = clients;
+            this.topics = topics;
+        }
+
+        /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
+        public static String explain(Clients clients, List<String> topics) {
+            StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
+            try {
+                RoundTrip roundTrip = clients.measureRoundTrip();
+                diagnosis.readMetadata(roundTrip);
+                return diagnosis.describeCause(diagnosis.findSilentAddresses(roundTrip));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return "The search for the cause was interrupted.";
+            }
+        }
+
+        private void readMetadata(RoundTrip roundTrip) throws InterruptedException {
+            int timeoutMs = roundTrip.forHandshakeMs(LOOKUP_MS);
+            Properties properties = clients.propertiesWith(Map.of("retries", Integer.MAX_VALUE));
+            Clients lookup = new Clients(properties, Duration.ofMillis(timeoutMs), clients.clusterName());
+            try (ConnectedAdmin client = lookup.connectAdmin(roundTrip)) {
+                Admin admin = client.admin();
+                brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
+                for (TopicDescription topic :
+                        admin.describeTopics(topics).allTopicNames().get().values()) {
+                    topic.partitions()
+                            .forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+                }
+
+                MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
+                MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+                partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+            } catch (ExecutionException | RuntimeException e) {
+                // The bootstrap addresses can still be probed.
+            }
+        }
+
+        /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
+        private List<String> findSilentAddresses(RoundTrip roundTrip) {
+            List<Node> nodes = new ArrayList<>(brokers);
+            if (partitions.isEmpty()) {
+                nodes.addAll(0, Endpoint.parse(clients.addresses()));
+            } else {
+                nodes.removeIf(node -> partitions.stream()
+                        .noneMatch(partition -> partition.replicas().contains(node.id())));
+            }
+
+            String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
+            var found = Endpoint.probeAll(nodes, roundTrip.forRequestMs(PROBE_TIMEOUT_MS), protocol);
+            found.remove(Endpoint.USABLE);
+            return found.values().stream()
+                    .flatMap(addresses -> Arrays.stream(addresses.split(",")))
+                    .toList();
+        }
+
+        /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
+        private String describeCause(List<String> silentAddresses) {
+            List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
+            List<String> sentences = new ArrayList<>();
+            describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
+            if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
+                describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
+                if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
+                    sentences.add(
+                            "Replicas are missing, and the min ISR is unknown. Reading it needs DESCRIBE_CONFIGS.");
+                }
+            }
+
+            if (!silentAddresses.isEmpty()) {
+                sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
+            }
+            if (sentences.isEmpty()) {
+                String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
+                sentences.add("No cause was found. Run '" + watch + "' to follow the replicas.");
+            }
+            return String.join(" ", sentences);
+        }
+
+        private static boolean mayBeUnderMinIsr(AffectedPartition partition) {
+            return !partition.state().blocksWrites()
+                    && partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR;
+        }
+
+        private static Optional<String> describeState(List<AffectedPartition> affected, PartitionState state) {
+            List<AffectedPartition> found = affected.stream()
+                    .filter(partition -> partition.state() == state)
+                    .toList();
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+
+            Set<Integer> missing = new TreeSet<>();
+            found.forEach(partition -> missing.addAll(partition.missing()));
+            String names =
+                    Phrases.firstOf(found.stream().map(AffectedPartition::name).toList(), MAX_NAMES);
+            String condition = state == PartitionState.NO_LEADER ? "offline" : "under min ISR, which blocks acks=all";
+            String nodes = (missing.size() == 1 ? "node " : "nodes ") + Phrases.firstOf(missing, MAX_NAMES);
+            return Optional.of(names + (found.size() == 1 ? " is " : " are ") + condition + "."
+                    + (missing.isEmpty() ? "" : " The ISR lacks " + nodes + "."));
         }
     }
 
@@ -3482,6 +4500,102 @@ public class PerfTest implements Callable<Integer> {
                     }
                 }
             };
+        }
+    }
+
+    /** Measures the terminal's width, and wraps lines that exceed it. */
+    public static final class TerminalWidth {
+        /** The width of a file, a pipe, or a writer supplied by another script. */
+        public static final int NO_LIMIT = Integer.MAX_VALUE;
+
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
+        private static final int HANGING_INDENT_COLUMNS = 2;
+
+        /** A table cell would be hard to read if it were wrapped into fewer columns. */
+        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
+
+        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
+        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
+
+        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
+        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
+
+        /**
+         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
+         * it follows a colon at the end of the line.
+         */
+        private static final Pattern WORD =
+                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
+
+        record Size(int rows, int columns) {}
+
+        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
+        public static int of(PrintWriter stream) {
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
+        }
+
+        /**
+         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
+         * with backslashes, so it can still be copied.
+         *
+         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
+         * row is returned unchanged for the caller to truncate.
+         */
+        public static String wrap(String line, int width) {
+            if (length(line) <= width) {
+                return line;
+            }
+
+            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
+            if (leadingCells.lookingAt()) {
+                int cellStart = leadingCells.end();
+                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
+                        ? line
+                        : wrapFrom(line, cellStart, cellStart, width);
+            }
+
+            int textStart = line.length() - line.stripLeading().length();
+            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+        }
+
+        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
+            String text = line.substring(start);
+            String continuation = text.startsWith("$ ") ? " \\" : "";
+
+            StringBuilder wrapped = new StringBuilder();
+            StringBuilder current = new StringBuilder(line.substring(0, start));
+            boolean isFirstWord = true;
+            for (String word :
+                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
+                if (isFirstWord) {
+                    current.append(word);
+                    isFirstWord = false;
+                } else if (length(current + " " + word) + continuation.length() > width) {
+                    wrapped.append(current).append(continuation).append('\n');
+                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+                } else {
+                    current.append(' ').append(word);
+                }
+            }
+            return wrapped.append(current).toString();
+        }
+
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
+            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
+            } catch (IOException | NoSuchElementException e) {
+                return fallback;
+            }
+        }
+
+        private static int length(String text) {
+            return text.codePointCount(0, text.length());
         }
     }
 }

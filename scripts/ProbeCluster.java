@@ -58,7 +58,9 @@ public class ProbeCluster implements Callable<Integer> {
     @Option(
             names = "--check-timeout",
             paramLabel = "DURATION",
-            description = "Report an operation as hanging if it takes longer than this (default: 4s).")
+            description =
+                    "Report an operation as hanging if it takes longer than this (default: 4s). A distant cluster gets"
+                            + " extra time for connecting.")
     Duration checkTimeout = Duration.ofSeconds(4); // a default of picocli's would override --each
 
     /** The name of an earlier version. */

@@ -15,15 +15,21 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
 import java.time.*;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
@@ -50,17 +56,22 @@ import picocli.CommandLine.TypeConversionException;
  * partition. However, only the active controller can change an ISR. Without a quorum, the metadata freezes, and a
  * cluster with two dead nodes can still report 48 of 48. This script therefore also polls the quorum and each node's
  * port. If the quorum doesn't respond and the metadata has stopped changing, the quorum is lost.
+ *
+ * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
  */
 @Command(
         name = "watch-isr",
-        header = {"  ./jbang watch-isr", "  ./jbang watch-isr --until in-sync --timeout 2m"},
-        description = "Watches the in-sync replicas (ISR), the brokers and the active controller. The command prints a"
-                + " line for every change until you press Ctrl-C.",
-        footerHeading = "%nTerms in the output:%n",
+        header = {"./jbang watch-isr", "./jbang watch-isr --until in-sync --timeout 2m"},
+        description =
+                "Watches the in-sync replicas (ISR), the brokers and the active controller. The command says what is"
+                    + " broken, starting with the worst partitions, and how far a recovery has come. It prints a line"
+                    + " for every change until you press Ctrl-C.",
         footer = {
+            "Terms in the output:",
             "  brokers  The IDs of the brokers that are registered and not fenced.",
             "  online   The partitions that have a leader. The others are offline.",
             "  URP      The under-replicated partitions, whose ISR lacks a replica.",
+            "           A replica that a reassignment is adding doesn't count.",
             "  ports    How each node reacts to a request. 'answers 2,3, refuses 1' means",
             "           that nodes 2 and 3 respond, and nothing listens on node 1's port.",
             "           A 'silent' node doesn't respond, for example because it is paused.",
@@ -88,7 +99,12 @@ public class WatchIsr implements Callable<Integer> {
     @Option(names = "--internal", description = "Include Kafka's internal topics, such as __consumer_offsets.")
     boolean internal;
 
-    @Option(names = "--interval", paramLabel = "DURATION", description = "How often to poll (default: 500ms).")
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            description =
+                    "How often to poll (default: 500ms). The partitions of a large cluster are polled less often, and"
+                            + " --until polls at least once a second.")
     Duration interval = Duration.ofMillis(500);
 
     @Mixin
@@ -136,6 +152,12 @@ public class WatchIsr implements Callable<Integer> {
         if (until != null && !until.test(last)) {
             throw missed("The cluster isn't in the state " + until, last);
         }
+        if (once && until == null && !last.missingTopics().isEmpty()) {
+            throw new Exit(
+                    FAILED,
+                    "The cluster has no topic " + Phrases.firstOf(last.missingTopics(), MAX_LISTED)
+                            + ". Check --topic.");
+        }
         if (until == Until.IN_SYNC) {
             report.sayWhatWasChecked(last, watcher.mayHideTopics(last));
         }
@@ -182,62 +204,59 @@ public class WatchIsr implements Callable<Integer> {
         /** The first requests to the quorum may be slow, and only a response can name a missing permission. */
         private static final int MIN_QUORUM_ATTEMPTS = 3;
 
+        /** An active controller writes a record twice a second, even in an idle cluster. */
+        private static final long MIN_STALL_NANOS = 2_000_000_000;
+
         private final Supplier<Clients> connection;
         private final Settings settings;
+        private final TopicReader topicReader;
+        private final RecoveryTracker recoveries = new RecoveryTracker();
         private final ExecutorService pool = Executors.newCachedThreadPool();
         private final Poll<Metadata> metadata = new Poll<>(this::requestMetadata);
         private final Poll<QuorumInfo> quorum = new Poll<>(this::requestQuorum);
+        private final Poll<Void> sizes = new Poll<>(this::requestSizes);
         private final Map<Integer, Poll<Port>> ports = new TreeMap<>();
+        private final Map<Integer, Node> endpoints = new ConcurrentHashMap<>();
 
         private volatile Clients clients;
+        private volatile RoundTrip roundTrip = new RoundTrip(0);
         private volatile String brokerAddresses;
         private volatile String controllerAddresses = "";
+        private volatile boolean areAllBrokersDown;
         private volatile long highestOffset = -1;
         private int brokersTried;
+        private int lastResponseMs;
 
         // A single advance may just mean that a more current broker responded, so progress takes two.
         private long lastAdvanceNanos = System.nanoTime();
         private long progressNanos = lastAdvanceNanos;
 
-        /** One broker's view of the cluster, and its position in the metadata log. */
-        private record Metadata(List<Node> brokers, Map<String, List<TopicPartitionInfo>> topics, long offset) {}
+        /** When a broker last showed that its metadata had stalled. A missing response doesn't show that. */
+        private long stallSeenNanos = lastAdvanceNanos;
+
+        /** One broker's view of the cluster, and its position in the metadata log at a certain time. */
+        private record Metadata(List<Node> brokers, Topics topics, long offset, long askedNanos) {}
 
         Poller(Supplier<Clients> connection, Settings settings) {
             this.connection = connection;
             this.settings = settings;
-            bootstrap();
+            topicReader = new TopicReader(settings);
         }
 
-        /** A topic that the user has named, but that doesn't exist, gets an empty list. */
-        private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin) throws Exception {
-            Set<String> names = settings.topics;
-            if (names.isEmpty()) {
-                var options = new ListTopicsOptions().listInternal(settings.includesInternal);
-                names = admin.listTopics(options).names().get();
-            }
+        /** Returns false if the cluster that is awaited hasn't started yet. Call this until it returns true. */
+        boolean findCluster() throws InterruptedException {
+            clients = connection.get();
+            brokerAddresses = settings.waitsForCluster
+                    ? clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED)
+                    : clients.usableAddresses();
 
-            Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
-            settings.topics.forEach(name -> topics.put(name, List.of()));
-            for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
-                try {
-                    topics.put(topic.getKey(), topic.getValue().get().partitions());
-                } catch (ExecutionException e) {
-                    Errors error = Errors.forException(e.getCause());
-                    if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
-                        String problem = "The principal isn't authorized to see topic " + topic.getKey();
-                        throw new Exit(FAILED, problem + ". Grant it DESCRIBE on the topic.");
-                    } else if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION && error != Errors.INVALID_TOPIC_EXCEPTION) {
-                        throw e;
-                    }
-                }
-            }
-            return topics;
+            Optional<RoundTrip> measured = clients.findRoundTrip();
+            roundTrip = measured.orElse(roundTrip);
+            lastResponseMs = roundTrip.ms();
+            return measured.isPresent() || !settings.waitsForCluster;
         }
 
-        private Metadata requestMetadata() throws Exception {
-            if (metadata.latest == null && metadata.failures > 0) {
-                bootstrap();
-            }
+        private Metadata requestMetadata(int timeoutMs) throws Exception {
             // Until the quorum has responded, only another broker can reveal that this one is isolated.
             if (quorum.latest == null && rejection(quorum.error).isEmpty() && brokersTried < quorum.failures) {
                 brokersTried = quorum.failures;
@@ -245,33 +264,59 @@ public class WatchIsr implements Callable<Integer> {
             }
 
             // In KRaft, the epoch of the finalized features is the broker's offset in the metadata log.
-            Admin admin = client(metadata, "bootstrap.servers", brokerAddresses);
+            Admin admin = metadata.client(() -> ConnectedAdmin.race(() -> newAdmin(), roundTrip));
             long knownOffset = quorum.latest == null ? highestOffset : quorum.latest.highWatermark();
-            var features = admin.describeFeatures().featureMetadata().get();
-            long offset = features.finalizedFeaturesEpoch().orElse(-1L);
+            long askedNanos = System.nanoTime();
+            var features = admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs));
+            long offset =
+                    features.featureMetadata().get().finalizedFeaturesEpoch().orElse(-1L);
+            updateRoundTrip(millisSince(askedNanos));
 
             // An isolated broker keeps serving its old metadata. The next client may find another broker.
             if (metadata.latest != null && offset >= 0 && knownOffset - offset > MAX_LAG_RECORDS) {
                 throw new IllegalStateException("The broker isn't receiving metadata from the controller.");
             }
-            return new Metadata(ClusterNodes.brokers(admin, REQUEST_TIMEOUT_MS), describeTopics(admin), offset);
+
+            List<Node> brokers = ClusterNodes.brokers(admin, timeoutMs);
+            boolean mayHaveController =
+                    quorum.failures == 0 || rejection(quorum.error).isPresent();
+            int controllerTimeoutMs = mayHaveController ? roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS) : 0;
+            int topicTimeoutMs = metadata.latest == null ? limitMs() : timeoutMs;
+            return new Metadata(
+                    brokers, topicReader.read(admin, brokers, topicTimeoutMs, controllerTimeoutMs), offset, askedNanos);
         }
 
-        /** Every other retry goes to the controllers, because a broker waits 30 s for a paused controller. */
-        private QuorumInfo requestQuorum() throws Exception {
-            Admin admin = quorum.failures % 2 == 1 && !controllerAddresses.isEmpty()
-                    ? client(quorum, "bootstrap.controllers", controllerAddresses)
-                    : client(quorum, "bootstrap.servers", brokerAddresses);
-            QuorumInfo info = admin.describeMetadataQuorum().quorumInfo().get();
+        /** The network can slow down during a watch. One late response doesn't count, because a JVM can pause. */
+        private void updateRoundTrip(int responseMs) {
+            roundTrip = new RoundTrip(Math.min(lastResponseMs, responseMs));
+            lastResponseMs = responseMs;
+        }
+
+        private QuorumInfo requestQuorum(int timeoutMs) throws Exception {
+            // Every other retry goes to the controllers, because a broker waits 30 s for a paused controller.
+            String controllers = controllerAddresses;
+            boolean asksControllers = quorum.failures % 2 == 1 && !controllers.isEmpty();
+            Admin admin = quorum.client(() -> asksControllers
+                    ? new ConnectedAdmin(clients.adminAt("bootstrap.controllers", controllers, limitMs()))
+                    : ConnectedAdmin.race(this::newAdminForQuorum, roundTrip));
+
+            var options = new DescribeMetadataQuorumOptions()
+                    .timeoutMs(asksControllers ? roundTrip.forHandshakeMs(timeoutMs) : timeoutMs);
+            QuorumInfo info = admin.describeMetadataQuorum(options).quorumInfo().get();
             if (!Voters.isFollowed(info)) {
                 throw new LeaderNotAvailableException("The quorum's leader has lost its majority.");
             }
             return info;
         }
 
-        private Port probe(Node node) throws IOException {
+        private Void requestSizes(int timeoutMs) throws Exception {
+            recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
+            return null;
+        }
+
+        private Port probe(int id, int timeoutMs) throws IOException {
             try {
-                if (Endpoint.isAnotherNode(node, PROBE_TIMEOUT_MS, clients.protocol())) {
+                if (Endpoint.isAnotherNode(endpoints.get(id), timeoutMs, clients.protocol())) {
                     throw new IOException("A different Kafka node responded on this port.");
                 }
             } catch (SSLException e) {
@@ -282,12 +327,22 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Starts the requests that aren't still running, and collects the responses that arrive by the deadline. */
         void poll(long deadlineNanos) throws InterruptedException {
+            // After a timeout, a request gets more time if something else shows that its node is only slow.
+            int requestMs = roundTrip.forRequestMs(REQUEST_TIMEOUT_MS);
+            int probeMs = roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
+            Set<Integer> running = runningNodes();
+            metadata.start(pool, requestMs, limitMs());
+            quorum.start(
+                    pool, requestMs, isAdvancing() && quorum.failures >= MIN_QUORUM_ATTEMPTS ? limitMs() : requestMs);
+            ports.forEach((id, port) ->
+                    port.start(pool, probeMs, running.contains(id) && port.failures > 1 ? limitMs() : probeMs));
+
             List<Poll<?>> polls = new ArrayList<>(List.of(metadata, quorum));
             polls.addAll(ports.values());
-            polls.forEach(poll -> poll.start(pool));
             for (Poll<?> poll : polls) {
                 poll.collect(deadlineNanos);
             }
+            sizes.collect(System.nanoTime());
 
             for (Poll<?> poll : List.of(metadata, quorum)) {
                 boolean isTolerated = poll.error instanceof RetriableException
@@ -307,26 +362,31 @@ public class WatchIsr implements Callable<Integer> {
                 highestOffset = latest.offset;
                 progressNanos = lastAdvanceNanos;
                 lastAdvanceNanos = System.nanoTime();
+            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS) {
+                stallSeenNanos = latest.askedNanos;
             }
 
-            Map<Integer, Node> nodes = voters();
-            latest.brokers.forEach(broker -> nodes.put(broker.id(), broker));
-            ports.keySet().retainAll(nodes.keySet());
-            nodes.forEach((id, node) -> ports.putIfAbsent(id, new Poll<>(() -> probe(node))));
+            // A broker can return with a new address.
+            Set<Integer> ids = new TreeSet<>(voters().keySet());
+            ids.addAll(ClusterNodes.ids(latest.brokers));
+            voters().forEach(endpoints::putIfAbsent);
+            latest.brokers.forEach(broker -> endpoints.put(broker.id(), broker));
+            ports.keySet().retainAll(ids);
+            ids.forEach(id -> ports.putIfAbsent(id, new Poll<>(timeoutMs -> probe(id, timeoutMs))));
 
             String responding = respondingAddresses(latest.brokers);
             brokerAddresses = responding.isEmpty() ? brokerAddresses : responding;
             controllerAddresses = respondingAddresses(voters().values());
+            areAllBrokersDown = latest.brokers.stream().allMatch(broker -> hasFailed(broker.id()));
         }
 
         /** Returns true once every port has been tried, and it is known whether there is an active controller. */
         boolean isComplete() {
-            if (ports.isEmpty()
-                    || ports.values().stream().anyMatch(port -> port.latest == null && port.failures == 0)) {
+            if (ports.isEmpty() || ports.values().stream().anyMatch(Poll::isUntried)) {
                 return false;
             }
             return switch (judgeQuorum().status) {
-                case NO_LEADER -> quorum.latest != null;
+                case NO_LEADER, UNKNOWN -> quorum.latest != null;
                 case NOT_SHOWN -> quorum.latest != null || quorum.failures >= MIN_QUORUM_ATTEMPTS;
                 default -> true;
             };
@@ -335,7 +395,8 @@ public class WatchIsr implements Callable<Integer> {
         Snapshot snapshot() {
             Metadata latest = metadata.latest;
             if (latest == null) {
-                String problem = "no metadata was received from " + clients.usableAddresses();
+                String problem = "no metadata was received from " + clients.usableAddresses(Endpoint.SILENT)
+                        + " within --timeout";
                 throw Failures.unreachable(clients.clusterName(), problem);
             }
 
@@ -346,9 +407,10 @@ public class WatchIsr implements Callable<Integer> {
             ports.forEach((id, poll) -> {
                 // Clients often can't reach a controller's port, which is harmless while it follows the leader.
                 boolean isOutOfReach = dedicated.contains(id) && poll.latest == null;
-                if (!isOutOfReach
-                        || state.isLeaderless()
-                        || !Voters.followers(quorum.latest).contains(id)) {
+                boolean isHarmless = isOutOfReach
+                        && !state.isLeaderless()
+                        && Voters.followers(quorum.latest).contains(id);
+                if (!isHarmless && !poll.isUntried()) {
                     nodes.put(id, portOf(id));
                 }
             });
@@ -356,44 +418,101 @@ public class WatchIsr implements Callable<Integer> {
             // The list of brokers omits those without this listener and, before Kafka 4.0, the fenced ones.
             Set<Integer> unfenced = new TreeSet<>();
             latest.brokers.stream().filter(broker -> !broker.isFenced()).forEach(broker -> unfenced.add(broker.id()));
-            latest.topics.values().stream().flatMap(List::stream).forEach(partition -> {
-                partition.replicas().forEach(replica -> dedicated.remove(replica.id()));
+            for (PartitionReplicas partition : latest.topics.partitions) {
+                partition.replicas().forEach(dedicated::remove);
                 if (partition.isr().size() > 1) {
-                    partition.isr().forEach(replica -> unfenced.add(replica.id()));
+                    unfenced.addAll(partition.isr());
                 }
-            });
+            }
+
+            Set<Integer> serving = new TreeSet<>(unfenced);
+            serving.removeIf(id -> nodes.get(id) != Port.ANSWERS || state.status == Status.LOST);
+            trackRecoveries(latest.topics.partitions, serving);
+
+            Set<Integer> running = state.status == Status.ACTIVE ? runningNodes() : Set.of();
             String time = Output.timestamp(Instant.now());
-            return new Snapshot(time, state, List.copyOf(unfenced), nodes, dedicated, latest.topics);
+            return new Snapshot(
+                    time, state, List.copyOf(unfenced), nodes, dedicated, running, latest.topics, recoveries.current());
+        }
+
+        private void trackRecoveries(List<PartitionReplicas> partitions, Set<Integer> serving) {
+            recoveries.follow(partitions, serving);
+            if (sizes.running != null) {
+                return;
+            }
+
+            if (recoveries.isDue()) {
+                sizes.start(pool, limitMs(), limitMs());
+            } else if (recoveries.current().isEmpty()) {
+                sizes.closeClient();
+            }
         }
 
         /** One failed request doesn't depose a leader, unless the leader's port has stopped responding too. */
         private Quorum judgeQuorum() {
             QuorumInfo known = quorum.latest;
+            boolean isLeaderDown = false;
             if (known != null) {
                 Poll<Port> port = ports.get(known.leaderId());
-                boolean isDown = port != null && port.latest != null && portOf(known.leaderId()) != Port.ANSWERS;
+                isLeaderDown = port != null && port.latest != null && portOf(known.leaderId()) != Port.ANSWERS;
                 boolean hasJustResponded = quorum.failures == 0 && quorum.running == null;
-                if (hasJustResponded || quorum.failures < 2 && !isDown) {
+                if (hasJustResponded || quorum.failures < 2 && !isLeaderDown) {
                     return Quorum.ledBy(known.leaderId(), known.leaderEpoch());
                 }
             }
 
-            // Metadata that advances proves that there is a controller, even if the request doesn't reach it.
-            boolean isAdvancing = progressNanos - quorum.sinceNanos > PROPAGATION_NANOS;
-            Status status = rejection(quorum.error).orElse(isAdvancing ? Status.NOT_SHOWN : Status.NO_LEADER);
+            // A request that only times out may have been slow, so a missing leader takes further evidence.
+            boolean lacksLeader = isLeaderDown
+                    || isMajorityDown()
+                    || isStalled()
+                    || quorum.error instanceof LeaderNotAvailableException;
+            Status withoutProgress = lacksLeader ? Status.NO_LEADER : Status.UNKNOWN;
+            Status status = rejection(quorum.error).orElse(isAdvancing() ? Status.NOT_SHOWN : withoutProgress);
             if (status != Status.ZOOKEEPER && isFrozen()) {
                 status = Status.LOST;
             }
             return new Quorum(status, -1, -1, quorum.since, known == null);
         }
 
+        /** Metadata that advances proves that there is a controller, even if the request doesn't reach it. */
+        private boolean isAdvancing() {
+            return progressNanos - quorum.sinceNanos > PROPAGATION_NANOS;
+        }
+
+        private boolean isStalled() {
+            return quorum.failures > 0 && stallSeenNanos - progressNanos > 0;
+        }
+
         private boolean isFrozen() {
-            Set<Integer> voters = voters().isEmpty() ? ports.keySet() : voters().keySet();
             long responding =
-                    voters.stream().filter(id -> portOf(id) == Port.ANSWERS).count();
-            long limitMs = responding * 2 <= voters.size() ? 2 * REQUEST_TIMEOUT_MS : MAX_ELECTION_MS;
-            long stallNanos = Math.min(System.nanoTime() - progressNanos, System.nanoTime() - quorum.sinceNanos);
-            return TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
+                    voterIds().stream().filter(id -> portOf(id) == Port.ANSWERS).count();
+            long limitMs = responding * 2 <= voterIds().size() ? 2 * REQUEST_TIMEOUT_MS : MAX_ELECTION_MS;
+
+            // If most nodes are down, there may be no broker left to show the stall.
+            long seenNanos = isMajorityDown() ? System.nanoTime() : stallSeenNanos;
+            long stallNanos = Math.min(seenNanos - progressNanos, seenNanos - quorum.sinceNanos);
+            return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
+        }
+
+        /** A controller's port that has never responded may be behind a firewall. */
+        private boolean isMajorityDown() {
+            List<Integer> brokers = ClusterNodes.ids(metadata.latest.brokers);
+            long down = voterIds().stream()
+                    .filter(id -> hasFailed(id) && (brokers.contains(id) || ports.get(id).latest != null))
+                    .count();
+            return down * 2 >= voterIds().size() || areAllBrokersDown && controllerAddresses.isEmpty();
+        }
+
+        private boolean hasFailed(int id) {
+            return !ports.get(id).isUntried() && portOf(id) != Port.ANSWERS;
+        }
+
+        private Set<Integer> voterIds() {
+            return voters().isEmpty() ? ports.keySet() : voters().keySet();
+        }
+
+        private Set<Integer> runningNodes() {
+            return quorum.latest == null || quorum.failures > 0 ? Set.of() : Voters.runningNodes(quorum.latest);
         }
 
         /** Recognizes the errors with which a working cluster declines to describe its quorum. */
@@ -422,87 +541,428 @@ public class WatchIsr implements Callable<Integer> {
             return quorum.latest == null ? new TreeMap<>() : Voters.endpoints(quorum.latest);
         }
 
-        private void bootstrap() {
-            clients = connection.get();
-            brokerAddresses = settings.waitsForCluster
-                    ? clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED)
-                    : clients.usableAddresses();
+        private int limitMs() {
+            return Math.max(REQUEST_TIMEOUT_MS, clients.timeoutMs());
         }
 
-        /** Replaces the client after a failure, because a client keeps waiting for a paused node. */
-        private synchronized Admin client(Poll<?> poll, String property, String addresses) {
-            if (pool.isShutdown()) {
-                throw new CancellationException();
+        private Admin newAdmin() {
+            return clients.adminAt("bootstrap.servers", brokerAddresses, limitMs());
+        }
+
+        /** Waiting for a broker would keep the next attempt from asking the controllers. */
+        private Admin newAdminForQuorum() {
+            if (areAllBrokersDown) {
+                throw new NetworkException("No broker responds.");
             }
-            if (poll.client == null || poll.failures > 0) {
-                poll.closeClient();
-                poll.client = clients.adminAt(property, addresses, REQUEST_TIMEOUT_MS);
-            }
-            return poll.client;
+            return newAdmin();
         }
 
         @Override
-        public synchronized void close() {
+        public void close() {
             pool.shutdownNow();
-            metadata.closeClient();
-            quorum.closeClient();
+            List.of(metadata, quorum, sizes).forEach(Poll::end);
         }
     }
 
     /** A repeated request. Each has its own client, because a paused controller blocks a whole connection. */
     private static final class Poll<T> {
-        private final Callable<T> request;
+        private interface Request<T> {
+            T send(int timeoutMs) throws Exception;
+        }
+
+        private final Request<T> request;
         private Future<T> running;
-        private Admin client;
-        private T latest;
+        private ConnectedAdmin client;
+        private boolean hasEnded;
+        private int timeoutMs;
+        private volatile int durationMs;
+        private volatile T latest;
 
         // These describe the attempts after the latest response, and when the first of them began.
-        private int failures;
-        private Throwable error;
+        private volatile int failures;
+        private volatile Throwable error;
         private Instant since;
         private long sinceNanos;
 
-        Poll(Callable<T> request) {
+        Poll(Request<T> request) {
             this.request = request;
         }
 
-        void start(ExecutorService pool) {
-            if (running == null) {
-                if (failures == 0) {
-                    since = Instant.now();
-                    sinceNanos = System.nanoTime();
-                }
-                running = pool.submit(request);
+        /** Each timeout doubles the time for the next attempt. That time shrinks when the responses are fast again. */
+        void start(ExecutorService pool, int usualTimeoutMs, int maxRetryTimeoutMs) {
+            if (running != null) {
+                return;
             }
+
+            if (failures == 0) {
+                since = Instant.now();
+                sinceNanos = System.nanoTime();
+            }
+            long neededMs = failures == 0
+                    ? Math.min(2L * durationMs, timeoutMs)
+                    : Math.min(2L * Math.min(durationMs, timeoutMs), maxRetryTimeoutMs);
+            timeoutMs = (int) Math.max(usualTimeoutMs, neededMs);
+
+            running = pool.submit(() -> {
+                long startNanos = System.nanoTime();
+                try {
+                    return request.send(timeoutMs);
+                } finally {
+                    durationMs = millisSince(startNanos);
+                }
+            });
         }
 
         void collect(long deadlineNanos) throws InterruptedException {
+            if (running == null) {
+                return;
+            }
+
             try {
                 latest = running.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
 
                 failures = 0;
                 error = null;
             } catch (ExecutionException e) {
-                failures++;
                 error = e.getCause() instanceof ExecutionException inner ? inner.getCause() : e.getCause();
+                countFailure();
             } catch (java.util.concurrent.TimeoutException stillRunning) {
                 return;
             }
             running = null;
         }
 
-        void closeClient() {
+        /** A client keeps waiting for a paused node, so it is replaced unless the cluster has declined the request. */
+        private synchronized void countFailure() {
+            failures++;
+            if (Poller.rejection(error).isEmpty()) {
+                closeClient();
+            }
+        }
+
+        boolean isUntried() {
+            return latest == null && failures == 0;
+        }
+
+        Admin client(Callable<ConnectedAdmin> connector) throws Exception {
+            ConnectedAdmin current = client == null ? connector.call() : client;
+            synchronized (this) {
+                client = current;
+                if (hasEnded) {
+                    closeClient();
+                }
+            }
+            return current.admin();
+        }
+
+        synchronized void closeClient() {
             if (client != null) {
-                client.close(Duration.ZERO);
+                client.close();
                 client = null;
             }
         }
+
+        synchronized void end() {
+            hasEnded = true;
+            closeClient();
+        }
+    }
+
+    /** Reads the partitions, and adds their min ISRs and reassignments. The more a request costs, the rarer it is. */
+    private static final class TopicReader {
+        private static final int MIN_REFRESH_MS = 5_000;
+        private static final int SETTINGS_REFRESH_MS_PER_TOPIC = 30;
+
+        /** A response may take this many times as long as the previous one. */
+        private static final int SLOWDOWN_TOLERATED = 3;
+
+        private final Settings settings;
+        private final AtomicBoolean isUrgent = new AtomicBoolean();
+
+        private Topics latest;
+        private List<Node> latestBrokers;
+        private long latestNanos;
+        private int describeMs;
+
+        private MinIsrs minIsrs;
+        private MinIsrCap cap = MinIsrCap.UNKNOWN;
+        private Set<String> topicsWithSettings = Set.of();
+        private long settingsNanos;
+        private int settingsMs;
+
+        /** The replicas that each partition had when it was last known which of them were being added. */
+        private Map<TopicPartition, List<Integer>> explainedReplicas = Map.of();
+
+        private Reassignments reassignments = new Reassignments(Map.of());
+        private Throwable reassignmentError;
+        private long reassignmentsNanos;
+        private int reassignmentsMs;
+
+        TopicReader(Settings settings) {
+            this.settings = settings;
+        }
+
+        /**
+         * Returns the previous result if it is recent enough, and no broker has come or gone.
+         *
+         * @param controllerTimeoutMs the timeout for a request to the controller, or 0 if there seems to be none
+         */
+        Topics read(Admin admin, List<Node> brokers, int timeoutMs, int controllerTimeoutMs) throws Exception {
+            boolean isRecent = brokers.equals(latestBrokers)
+                    && millisSince(latestNanos) < latest.pause().toMillis();
+            if (!isUrgent.getAndSet(false) && isRecent) {
+                return latest;
+            }
+
+            long startNanos = System.nanoTime();
+            var described = describeTopics(admin, Math.max(timeoutMs, SLOWDOWN_TOLERATED * describeMs));
+            describeMs = millisSince(startNanos);
+
+            List<PartitionReplicas> partitions = new ArrayList<>(Topics.of(described).partitions);
+            Set<Gap> gaps = EnumSet.noneOf(Gap.class);
+            addReassignments(admin, partitions, controllerTimeoutMs).ifPresent(gaps::add);
+            addMinIsrs(admin, partitions, timeoutMs).ifPresent(gaps::add);
+
+            latest = new Topics(described, partitions, gaps);
+            latestBrokers = brokers;
+            latestNanos = System.nanoTime();
+            return latest;
+        }
+
+        /** A topic that the user has named, but that doesn't exist, gets an empty list. */
+        private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin, int timeoutMs) throws Exception {
+            Set<String> names = settings.topics;
+            if (names.isEmpty()) {
+                var options = new ListTopicsOptions()
+                        .listInternal(settings.includesInternal)
+                        .timeoutMs(timeoutMs);
+                names = admin.listTopics(options).names().get();
+            }
+
+            Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
+            settings.topics.forEach(name -> topics.put(name, List.of()));
+            var responses = admin.describeTopics(names, new DescribeTopicsOptions().timeoutMs(timeoutMs));
+            for (var topic : responses.topicNameValues().entrySet()) {
+                try {
+                    topics.put(topic.getKey(), topic.getValue().get().partitions());
+                } catch (ExecutionException e) {
+                    Errors error = Errors.forException(e.getCause());
+                    if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
+                        String problem = "The principal isn't authorized to see topic " + topic.getKey();
+                        throw new Exit(FAILED, problem + ". Grant it DESCRIBE on the topic.");
+                    } else if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION && error != Errors.INVALID_TOPIC_EXCEPTION) {
+                        throw e;
+                    }
+                }
+            }
+            return topics;
+        }
+
+        private Optional<Gap> addMinIsrs(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            Set<String> names =
+                    partitions.stream().map(PartitionReplicas::topic).collect(toSet());
+            int refreshMs = Math.max(MIN_REFRESH_MS, SETTINGS_REFRESH_MS_PER_TOPIC * names.size());
+            if (minIsrs == null || millisSince(settingsNanos) > refreshMs) {
+                long startNanos = System.nanoTime();
+                MinIsrs fresh = MinIsrs.query(admin, names, Math.max(timeoutMs, SLOWDOWN_TOLERATED * settingsMs));
+                minIsrs = minIsrs == null ? fresh : minIsrs.updatedWith(fresh, names);
+                settingsMs = millisSince(startNanos);
+                settingsNanos = System.nanoTime();
+                updateCap(admin, partitions, timeoutMs);
+            } else if (!topicsWithSettings.containsAll(names)) {
+                List<String> created = names.stream()
+                        .filter(name -> !topicsWithSettings.contains(name))
+                        .toList();
+                minIsrs = minIsrs.updatedWith(MinIsrs.query(admin, created, timeoutMs), names);
+                updateCap(admin, partitions, timeoutMs);
+            }
+            topicsWithSettings = names;
+
+            partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+            boolean isDenied =
+                    minIsrs.failures().values().stream().anyMatch(e -> e.getCause() instanceof AuthorizationException);
+            return isDenied ? Optional.of(Gap.MIN_ISR_DENIED) : Optional.empty();
+        }
+
+        private void updateCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            if (cap != MinIsrCap.CAPPED) {
+                cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+            }
+        }
+
+        /** A reassignment starts by extending the list of replicas, so an ordinary failure needs no request. */
+        private Optional<Gap> addReassignments(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            boolean isDue = millisSince(reassignmentsNanos) > MIN_REFRESH_MS;
+            boolean isNeeded = partitions.stream().allMatch(partition -> isExplained(partition))
+                    ? isDue && !reassignments.byPartition().isEmpty()
+                    : isDue || reassignmentError == null;
+            boolean isFresh = isNeeded && timeoutMs > 0 && queryReassignments(admin, timeoutMs);
+
+            explainedReplicas = partitions.stream()
+                    .filter(partition -> isFresh || isExplained(partition))
+                    .collect(toMap(PartitionReplicas::partition, PartitionReplicas::replicas));
+            partitions.replaceAll(partition -> partition.hasFullIsr() ? partition : reassignments.applyTo(partition));
+
+            if (explainedReplicas.size() == partitions.size()) {
+                return Optional.empty();
+            }
+            boolean isDenied = reassignmentError instanceof AuthorizationException;
+            return Optional.of(isDenied ? Gap.REASSIGNMENTS_DENIED : Gap.REASSIGNMENTS_UNKNOWN);
+        }
+
+        private boolean isExplained(PartitionReplicas partition) {
+            return partition.hasFullIsr() || partition.replicas().equals(explainedReplicas.get(partition.partition()));
+        }
+
+        private boolean queryReassignments(Admin admin, int timeoutMs) throws InterruptedException {
+            long startNanos = System.nanoTime();
+            try {
+                int extraMs = Math.min(reassignmentsMs, SLOWDOWN_TOLERATED * timeoutMs);
+                reassignments = Reassignments.query(admin, timeoutMs + extraMs);
+                reassignmentError = null;
+            } catch (ExecutionException e) {
+                reassignmentError = e.getCause();
+            }
+            reassignmentsMs = millisSince(startNanos);
+            reassignmentsNanos = System.nanoTime();
+            return reassignmentError == null;
+        }
+    }
+
+    /**
+     * Estimates how much data each live broker lacks, by comparing the sizes of its replicas with their leaders'.
+     * Retention and compaction run separately on each broker, so even replicas that are in sync can differ in size.
+     */
+    private static final class RecoveryTracker {
+        private static final int INTERVAL_MS = 5_000;
+
+        /** The partitions in which each live broker is behind a live leader. */
+        private Map<Integer, List<PartitionReplicas>> behind = Map.of();
+
+        private final Map<Integer, Recovery> measured = new HashMap<>();
+        private long measuredNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS);
+
+        synchronized void follow(List<PartitionReplicas> partitions, Set<Integer> serving) {
+            behind = new TreeMap<>();
+            for (PartitionReplicas partition : partitions) {
+                for (int id : partition.replicas()) {
+                    if (!partition.isr().contains(id) && serving.contains(id) && serving.contains(partition.leader())) {
+                        behind.computeIfAbsent(id, any -> new ArrayList<>()).add(partition);
+                    }
+                }
+            }
+            measured.keySet().retainAll(behind.keySet());
+        }
+
+        /** Returns true if it is time to call {@link #measure}. */
+        synchronized boolean isDue() {
+            return !behind.isEmpty() && millisSince(measuredNanos) >= INTERVAL_MS;
+        }
+
+        synchronized List<Recovery> current() {
+            List<Recovery> all = new ArrayList<>();
+            behind.forEach((id, partitions) -> {
+                Recovery last = measured.getOrDefault(id, Recovery.withoutSize(id, 0, Progress.MEASURING));
+                all.add(new Recovery(id, partitions.size(), last.progress, last.bytes, last.bytesPerSecond));
+            });
+            return all;
+        }
+
+        void measure(Admin admin, int timeoutMs) throws InterruptedException {
+            Map<Integer, List<PartitionReplicas>> wanted;
+            synchronized (this) {
+                wanted = behind;
+            }
+            Set<Integer> brokers = new TreeSet<>(wanted.keySet());
+            wanted.values().forEach(partitions -> partitions.forEach(partition -> brokers.add(partition.leader())));
+
+            Map<Integer, Collection<LogDirDescription>> logDirs = new HashMap<>();
+            Progress withoutSizes = Progress.UNKNOWN;
+            var responses = admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
+            for (var response : responses.descriptions().entrySet()) {
+                try {
+                    logDirs.put(response.getKey(), response.getValue().get().values());
+                } catch (ExecutionException e) {
+                    withoutSizes = e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN;
+                }
+            }
+
+            synchronized (this) {
+                for (var node : wanted.entrySet()) {
+                    Recovery unknown =
+                            Recovery.withoutSize(node.getKey(), node.getValue().size(), withoutSizes);
+                    measured.put(
+                            node.getKey(),
+                            estimate(node.getKey(), node.getValue(), logDirs).orElse(unknown));
+                }
+                measuredNanos = System.nanoTime();
+            }
+        }
+
+        private Optional<Recovery> estimate(
+                int node, List<PartitionReplicas> partitions, Map<Integer, Collection<LogDirDescription>> logDirs) {
+            if (!logDirs.containsKey(node)) {
+                return Optional.empty();
+            }
+
+            boolean hasFailedDisk = logDirs.get(node).stream().anyMatch(logDir -> logDir.error() != null);
+            long bytes = 0;
+            for (PartitionReplicas partition : partitions) {
+                Optional<Long> own = sizeOf(partition, logDirs.get(node));
+                Optional<Long> full = sizeOf(partition, logDirs.getOrDefault(partition.leader(), List.of()));
+                if (own.isEmpty() && hasFailedDisk) {
+                    return Optional.of(Recovery.withoutSize(node, partitions.size(), Progress.OFFLINE_DIRECTORY));
+                } else if (full.isEmpty()) {
+                    return Optional.empty();
+                }
+                bytes += Math.max(0, full.get() - own.orElse(0L));
+            }
+
+            Recovery previous = measured.get(node);
+            if (previous == null || previous.bytes == null) {
+                return Optional.of(new Recovery(node, partitions.size(), Progress.FIRST_ESTIMATE, bytes, null));
+            }
+
+            long perSecond = (previous.bytes - bytes) * 1000 / millisSince(measuredNanos);
+            Progress direction = perSecond > 0 ? Progress.SHRINKING : Progress.GROWING;
+            return Optional.of(new Recovery(
+                    node,
+                    partitions.size(),
+                    perSecond == 0 ? Progress.UNCHANGED : direction,
+                    bytes,
+                    Math.abs(perSecond)));
+        }
+
+        /** A future replica is a copy that is moving to another directory of the same broker. */
+        private static Optional<Long> sizeOf(PartitionReplicas partition, Collection<LogDirDescription> logDirs) {
+            return logDirs.stream()
+                    .map(logDir -> logDir.replicaInfos().get(partition.partition()))
+                    .filter(replica -> replica != null && !replica.isFuture())
+                    .map(replica -> replica.size())
+                    .findFirst();
+        }
+    }
+
+    private static int millisSince(long startNanos) {
+        return (int) Math.min(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), Integer.MAX_VALUE);
     }
 
     /** Takes snapshots at an interval, and reports the changes. Use it for one watch or one wait at a time. */
     public static final class Watcher {
         /** A complete snapshot takes a few polls, so a single one is taken at a short interval. */
         private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(20);
+
+        /** The first snapshot and a confirmation don't wait for a long interval. */
+        private static final Duration PROMPT_INTERVAL = Duration.ofMillis(100);
+
+        /** With a longer interval, a wait could miss a state that passes. */
+        private static final Duration MAX_WAIT_INTERVAL = Duration.ofSeconds(1);
+
+        /** A condition that holds at the deadline gets this long for its confirmation. */
+        private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(5);
 
         private final Supplier<Clients> connection;
         private final Settings settings;
@@ -511,6 +971,12 @@ public class WatchIsr implements Callable<Integer> {
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
         private boolean isInDoubt;
+
+        private enum Next {
+            POLL_LATER,
+            CONFIRM,
+            STOP
+        }
 
         /** The connection is requested again until the cluster has responded. */
         public Watcher(Supplier<Clients> connection, Settings settings) {
@@ -524,55 +990,91 @@ public class WatchIsr implements Callable<Integer> {
             this.interval = interval;
         }
 
+        /** If a broker is catching up, this also waits for the first estimate. */
         public Snapshot snapshot() throws InterruptedException {
             interval = SNAPSHOT_INTERVAL;
-            return watchUntil(() -> true, new Listener() {});
+            long deadlineNanos = System.nanoTime() + connection.get().timeout().toNanos();
+            return poll(deadlineNanos, new Listener() {}, (now, isComplete) -> {
+                boolean isMeasuring = now.recoveries.stream().anyMatch(each -> each.progress == Progress.MEASURING);
+                return isMeasuring && System.nanoTime() - deadlineNanos < 0 ? Next.POLL_LATER : Next.STOP;
+            });
         }
 
         public Snapshot watchUntil(BooleanSupplier isDone, Listener listener) throws InterruptedException {
-            return poll(connection.get().timeout(), listener, (now, isLate) -> isDone.getAsBoolean());
+            long deadlineNanos = System.nanoTime() + connection.get().timeout().toNanos();
+            return poll(
+                    deadlineNanos, listener, (now, isComplete) -> isDone.getAsBoolean() ? Next.STOP : Next.POLL_LATER);
         }
 
-        /** The condition must hold for two responses in a row, because one may come from a broker that lags. */
+        /**
+         * The condition must hold for two responses in a row, because one may come from a broker that lags. The wait
+         * fails only after a last look at the deadline.
+         */
         public Snapshot await(Predicate<Snapshot> condition, Duration timeout, Listener listener)
                 throws InterruptedException {
-            // Snapshots share their map of topics until a new response arrives.
-            Set<Object> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
-            return poll(timeout, listener, (now, isLate) -> {
-                if (condition.test(now)) {
-                    confirmations.add(now.topics);
+            interval = Collections.min(List.of(interval, MAX_WAIT_INTERVAL));
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+
+            // Snapshots share their topics until a new response arrives.
+            Set<Topics> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
+            Set<Topics> seenLate = Collections.newSetFromMap(new IdentityHashMap<>());
+            return poll(deadlineNanos, listener, (now, isComplete) -> {
+                boolean holds = condition.test(now);
+                if (holds && isComplete) {
+                    confirmations.add(now.watched);
                 } else {
                     confirmations.clear();
                 }
 
-                if (isLate && confirmations.size() < 2) {
-                    String goal = condition instanceof Until ? "the state " + condition : "the expected state";
-                    throw missed("The cluster didn't reach " + goal + " within " + timeout.toMillis() + " ms", now);
+                // If no broker is left, no second response can arrive.
+                if (confirmations.size() >= (now.hasRespondingBroker() ? 2 : 1)) {
+                    return Next.STOP;
                 }
-                return confirmations.size() == 2;
+
+                long lateNanos = System.nanoTime() - deadlineNanos;
+                if (lateNanos > 0) {
+                    seenLate.add(now.watched);
+                    boolean isRefuted = !holds && (seenLate.size() > 1 || !now.hasRespondingBroker());
+                    if (isRefuted || lateNanos > CONFIRMATION_GRACE.toNanos()) {
+                        String goal = condition instanceof Until ? "the state " + condition : "the expected state";
+                        throw missed("The cluster didn't reach " + goal + " within " + timeout.toMillis() + " ms", now);
+                    }
+                }
+                return holds || lateNanos > 0 ? Next.CONFIRM : Next.POLL_LATER;
             });
         }
 
-        /** After the timeout, even an incomplete snapshot is used. */
-        private Snapshot poll(Duration timeout, Listener listener, BiPredicate<Snapshot, Boolean> isLast)
+        /** After the deadline, even an incomplete snapshot is used. */
+        private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
-            long deadlineNanos = System.nanoTime() + timeout.toNanos();
             try (Poller poller = new Poller(connection, settings)) {
-                while (true) {
-                    long nextPollNanos = System.nanoTime() + interval.toNanos();
-                    poller.poll(nextPollNanos);
+                while (!poller.findCluster() && System.nanoTime() - deadlineNanos < 0) {
+                    Thread.sleep(PROMPT_INTERVAL.toMillis());
+                }
 
-                    boolean isLate = System.nanoTime() - deadlineNanos > 0;
-                    if (isLate || poller.isComplete()) {
+                Next next = Next.CONFIRM;
+                while (true) {
+                    long startNanos = System.nanoTime();
+                    poller.poll(startNanos + intervalBefore(next).toNanos());
+
+                    boolean isComplete = poller.isComplete();
+                    if (isComplete || System.nanoTime() - deadlineNanos > 0) {
                         Snapshot now = poller.snapshot();
                         report(now, listener);
-                        if (isLast.test(now, isLate)) {
+                        next = decision.apply(now, isComplete);
+                        if (next == Next.STOP) {
                             return now;
+                        } else if (next == Next.CONFIRM) {
+                            poller.topicReader.isUrgent.set(true);
                         }
                     }
-                    TimeUnit.NANOSECONDS.sleep(nextPollNanos - System.nanoTime());
+                    TimeUnit.NANOSECONDS.sleep(startNanos + intervalBefore(next).toNanos() - System.nanoTime());
                 }
             }
+        }
+
+        private Duration intervalBefore(Next next) {
+            return next == Next.CONFIRM ? Collections.min(List.of(interval, PROMPT_INTERVAL)) : interval;
         }
 
         /** A return to the previous state may come from a broker that lags, so the next poll has to confirm it. */
@@ -605,10 +1107,71 @@ public class WatchIsr implements Callable<Integer> {
 
         private boolean mayHaveAuthorizer(Snapshot now) throws InterruptedException {
             Clients clients = connection.get();
-            try (Admin admin = clients.adminAt("bootstrap.servers", clients.addresses(), Poller.REQUEST_TIMEOUT_MS)) {
-                var config = ClusterNodes.settings(admin, now.brokers.get(0), Poller.REQUEST_TIMEOUT_MS);
+            RoundTrip roundTrip = clients.measureRoundTrip();
+            int timeoutMs = roundTrip.forHandshakeMs(Poller.REQUEST_TIMEOUT_MS);
+            try (Admin admin = clients.adminAt("bootstrap.servers", clients.addresses(), timeoutMs)) {
+                var config = ClusterNodes.settings(admin, now.brokers.get(0), timeoutMs);
                 return !"".equals(config.get("authorizer.class.name"));
             }
+        }
+    }
+
+    /**
+     * The watched topics, as one response describes them.
+     *
+     * @param partitions the same partitions, with their min ISRs and reassignments
+     */
+    public record Topics(
+            Map<String, List<TopicPartitionInfo>> described, List<PartitionReplicas> partitions, Set<Gap> gaps) {
+        private static final int PARTITIONS_PER_SECOND = 2_000;
+        private static final int MAX_PAUSE_MS = 15_000;
+
+        /** Returns the topics without their min ISRs and reassignments. */
+        public static Topics of(Map<String, List<TopicPartitionInfo>> described) {
+            List<PartitionReplicas> partitions = new ArrayList<>();
+            described.forEach(
+                    (topic, infos) -> infos.forEach(info -> partitions.add(PartitionReplicas.of(topic, info))));
+            return new Topics(described, partitions, Set.of());
+        }
+
+        /** Returns how long to wait before the next request, so that watching a large cluster doesn't burden it. */
+        public Duration pause() {
+            return Duration.ofMillis(Math.min(partitions.size() * 1000L / PARTITIONS_PER_SECOND, MAX_PAUSE_MS));
+        }
+    }
+
+    /** A reason why the partitions' states may be incomplete. */
+    public enum Gap {
+        MIN_ISR_DENIED,
+        REASSIGNMENTS_DENIED,
+        REASSIGNMENTS_UNKNOWN
+    }
+
+    /**
+     * A live broker that is behind in some partitions.
+     *
+     * @param bytes an estimate of the data that the broker lacks, or null
+     * @param bytesPerSecond how fast that estimate is shrinking or growing, or null
+     */
+    public record Recovery(int node, int partitions, Progress progress, Long bytes, Long bytesPerSecond) {
+        static Recovery withoutSize(int node, int partitions, Progress progress) {
+            return new Recovery(node, partitions, progress, null, null);
+        }
+    }
+
+    public enum Progress {
+        MEASURING,
+        FIRST_ESTIMATE,
+        SHRINKING,
+        UNCHANGED,
+        GROWING,
+        OFFLINE_DIRECTORY,
+        DENIED,
+        UNKNOWN;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -617,6 +1180,7 @@ public class WatchIsr implements Callable<Integer> {
      *
      * @param brokers the brokers that are registered and not fenced
      * @param controllers the voters that aren't brokers
+     * @param running the nodes that the active controller has just heard from
      */
     public record Snapshot(
             String ts,
@@ -624,8 +1188,25 @@ public class WatchIsr implements Callable<Integer> {
             List<Integer> brokers,
             Map<Integer, Port> nodes,
             Set<Integer> controllers,
-            Map<String, List<TopicPartitionInfo>> topics) {
+            Set<Integer> running,
+            Topics watched,
+            List<Recovery> recoveries) {
         static final Snapshot EMPTY = new Snapshot("", Quorum.ledBy(0, -1), List.of(), Map.of(), Set.of(), Map.of());
+
+        /** Creates a snapshot from the metadata and the ports alone. */
+        public Snapshot(
+                String ts,
+                Quorum quorum,
+                List<Integer> brokers,
+                Map<Integer, Port> nodes,
+                Set<Integer> controllers,
+                Map<String, List<TopicPartitionInfo>> topics) {
+            this(ts, quorum, brokers, nodes, controllers, Set.of(), Topics.of(topics), List.of());
+        }
+
+        public Map<String, List<TopicPartitionInfo>> topics() {
+            return watched.described;
+        }
 
         public int controller() {
             return quorum.controller;
@@ -637,17 +1218,69 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public Stream<TopicPartitionInfo> partitions() {
-            return topics.values().stream().flatMap(List::stream);
+            return topics().values().stream().flatMap(List::stream);
         }
 
         public ReplicaCounts total() {
-            return ReplicaCounts.of(partitions().toList());
+            return ReplicaCounts.of(watched.partitions);
         }
 
-        Map<String, ReplicaCounts> countsByTopic() {
+        public Map<String, ReplicaCounts> countsByTopic() {
+            var byTopic = watched.partitions.stream().collect(groupingBy(partition -> partition.topic()));
             Map<String, ReplicaCounts> counts = new TreeMap<>();
-            topics.forEach((topic, partitions) -> counts.put(topic, ReplicaCounts.of(partitions)));
+            topics().keySet()
+                    .forEach(name -> counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()))));
             return counts;
+        }
+
+        /** Returns the unhealthy partitions, worst first. Unlike the counts, this doesn't wait for any fencing. */
+        public List<AffectedPartition> affected() {
+            return AffectedPartition.worstFirst(watched.partitions, downBrokers(), alive());
+        }
+
+        /** The topics that don't exist come first. The others are in the order of their worst partitions. */
+        public List<String> topicsWorstFirst() {
+            Set<String> names = new LinkedHashSet<>(missingTopics());
+            affected().forEach(partition -> names.add(partition.topic()));
+            reassigned().forEach(partition -> names.add(partition.topic()));
+            names.addAll(new TreeSet<>(topics().keySet()));
+            return List.copyOf(names);
+        }
+
+        List<String> missingTopics() {
+            return topics().keySet().stream()
+                    .filter(name -> topics().get(name).isEmpty())
+                    .toList();
+        }
+
+        List<PartitionReplicas> reassigned() {
+            return watched.partitions.stream()
+                    .filter(partition -> !partition.adding().isEmpty())
+                    .toList();
+        }
+
+        /** Before Kafka 4.0, a fenced broker appears only in the lists of replicas. */
+        public Set<Integer> allBrokers() {
+            Set<Integer> all = new TreeSet<>(nodes.keySet());
+            all.removeAll(controllers);
+            watched.partitions.forEach(partition -> all.addAll(partition.replicas()));
+            return all;
+        }
+
+        /** A broker that only this client can't reach still serves its replicas. */
+        Set<Integer> downBrokers() {
+            Set<Integer> down = allBrokers();
+            down.removeIf(id -> !isFenced(id) && (responds(id) || running.contains(id)));
+            return down;
+        }
+
+        /** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
+        public boolean responds(int id) {
+            return nodes.getOrDefault(id, Port.ANSWERS) == Port.ANSWERS;
+        }
+
+        boolean hasRespondingBroker() {
+            return brokers.stream().anyMatch(this::responds);
         }
 
         /** Returns the number of ISRs that each broker is in. */
@@ -668,14 +1301,16 @@ public class WatchIsr implements Callable<Integer> {
         List<Integer> failedNodes() {
             Set<Integer> members = isrs().keySet();
             Set<Integer> needed = members.isEmpty() ? nodes.keySet() : members;
-            return needed.stream()
-                    .filter(id -> nodes.getOrDefault(id, Port.ANSWERS) != Port.ANSWERS || isFenced(id))
-                    .toList();
+            return needed.stream().filter(id -> !responds(id) || isFenced(id)).toList();
         }
 
+        /** This also waits for a reassignment, because a restart in the middle of one is risky. */
         boolean isInSync() {
-            boolean areTopicsInSync = countsByTopic().values().stream().allMatch(ReplicaCounts::isComplete);
-            return areTopicsInSync && !quorum.isLeaderless() && failedNodes().isEmpty();
+            boolean areTopicsInSync = missingTopics().isEmpty()
+                    && watched.partitions.stream()
+                            .allMatch(partition -> partition.isOnline() && partition.hasFullIsr());
+            boolean hasController = !quorum.isLeaderless() && quorum.status != Status.UNKNOWN;
+            return areTopicsInSync && hasController && failedNodes().isEmpty();
         }
 
         /** A new leader for a partition isn't a change. */
@@ -684,38 +1319,36 @@ public class WatchIsr implements Callable<Integer> {
                     && brokers.equals(other.brokers)
                     && nodes.equals(other.nodes)
                     && controllers.equals(other.controllers)
-                    && countsByTopic().equals(other.countsByTopic());
+                    && countsByTopic().equals(other.countsByTopic())
+                    && reassigned().size() == other.reassigned().size()
+                    && partitionStates().equals(other.partitionStates());
+        }
+
+        private List<?> partitionStates() {
+            return affected().stream()
+                    .map(each -> List.of(each.replicas().partition(), each.state(), each.liveIsr()))
+                    .toList();
         }
     }
 
     /** The partitions and replicas of one topic, or of all. A topic that doesn't exist has no partitions. */
     public record ReplicaCounts(int online, int partitions, int underReplicated, int inSync, int replicas) {
-        static ReplicaCounts of(List<TopicPartitionInfo> partitions) {
+        public static ReplicaCounts of(List<PartitionReplicas> partitions) {
             int online = 0;
             int underReplicated = 0;
             int inSync = 0;
             int replicas = 0;
-            for (TopicPartitionInfo partition : partitions) {
-                online += isOnline(partition) ? 1 : 0;
-                underReplicated += partition.isr().size() < partition.replicas().size() ? 1 : 0;
-                inSync += partition.isr().size();
-                replicas += partition.replicas().size();
+            for (PartitionReplicas partition : partitions) {
+                online += partition.isOnline() ? 1 : 0;
+                underReplicated += partition.inSyncCount() < partition.replicationFactor() ? 1 : 0;
+                inSync += partition.inSyncCount();
+                replicas += partition.replicationFactor();
             }
             return new ReplicaCounts(online, partitions.size(), underReplicated, inSync, replicas);
         }
 
-        /** An ISR with several members has a leader, although the metadata omits a leader without this listener. */
-        static boolean isOnline(TopicPartitionInfo partition) {
-            Node leader = partition.leader();
-            return partition.isr().size() > 1 || leader != null && !leader.isEmpty();
-        }
-
         int offline() {
             return partitions - online;
-        }
-
-        boolean isComplete() {
-            return partitions > 0 && offline() == 0 && underReplicated == 0;
         }
     }
 
@@ -742,6 +1375,8 @@ public class WatchIsr implements Callable<Integer> {
         LOST,
         /** There is an active controller, but requests don't reach it. */
         NOT_SHOWN,
+        /** The quorum hasn't responded, but the connection may just be slow. */
+        UNKNOWN,
         DENIED,
         ZOOKEEPER
     }
@@ -782,6 +1417,9 @@ public class WatchIsr implements Callable<Integer> {
 
     // ---- The output ----
 
+    /** No list in a line has more items than this, however large the cluster is. */
+    private static final int MAX_LISTED = 5;
+
     record NodeEvent(int node, String state) {}
 
     record ControllerEvent(int controller, long epoch) {}
@@ -811,13 +1449,13 @@ public class WatchIsr implements Callable<Integer> {
                 sink.emit("controller", new ControllerEvent(now.controller(), now.quorum.epoch));
             }
 
-            emitIsr(now);
+            sink.emit("isr", isrFields(now));
             Set<OfflineEvent> newlyOffline = offline(now);
             newlyOffline.removeAll(offline(before));
             newlyOffline.forEach(partition -> sink.emit("offline", partition));
         }
 
-        void emitIsr(Snapshot now) {
+        Map<String, Object> isrFields(Snapshot now) {
             Map<String, TopicCounts> topics = new TreeMap<>();
             now.countsByTopic().forEach((name, counts) -> {
                 topics.put(name, new TopicCounts(counts.inSync, counts.online, counts.partitions, counts.replicas));
@@ -839,22 +1477,26 @@ public class WatchIsr implements Callable<Integer> {
             event.put("frozenSince", now.alive() ? null : Output.timestamp(now.quorum.since));
             event.put("controllers", now.controllers);
             event.put("needs", needs.get(now.quorum.status));
-            sink.emit("isr", event);
+            return event;
         }
 
         private static Set<OfflineEvent> offline(Snapshot snapshot) {
             Set<OfflineEvent> offline = new LinkedHashSet<>();
-            snapshot.topics.forEach((topic, partitions) -> partitions.stream()
-                    .filter(partition -> !ReplicaCounts.isOnline(partition))
-                    .forEach(partition -> offline.add(new OfflineEvent(topic, partition.partition()))));
+            snapshot.watched.partitions.stream()
+                    .filter(partition -> !partition.isOnline())
+                    .forEach(each -> offline.add(
+                            new OfflineEvent(each.topic(), each.partition().partition())));
             return offline;
         }
     }
 
     /** Prints the whole state for each change. A terminal shows only the news, above a view of the state. */
     private final class Report extends Events implements AutoCloseable {
+        private static final int ONCE_TABLE_LINES = 12;
+
         private final StatusArea screen = output.json || once ? StatusArea.none() : StatusArea.on(output.out);
         private final long startNanos = System.nanoTime();
+        private List<Recovery> reportedRecoveries = List.of();
         private int changes;
 
         Report() {
@@ -863,8 +1505,38 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         void printOnce(Snapshot now) {
-            emitIsr(now);
-            describe(now).forEach(output::print);
+            output.emit("isr", isrFields(now));
+
+            Findings findings = new Findings(now);
+            findings.headlineText().ifPresent(output::printSentence);
+            describe(now).forEach(line -> output.printSentence(line));
+            findings.notes().forEach(note -> output.printSentence(note.text()));
+            if (!findings.affected.isEmpty()) {
+                output.print("");
+                Screen.partitionTable(findings.affected, TerminalWidth.of(output.out), ONCE_TABLE_LINES)
+                        .forEach(output::print);
+            }
+        }
+
+        /** An experiment's events leave these fields out, because its report derives the partitions' states itself. */
+        @Override
+        Map<String, Object> isrFields(Snapshot now) {
+            Map<String, Object> event = super.isrFields(now);
+            if (output.json || output.events != null) {
+                Findings findings = new Findings(now);
+                event.put("summary", findings.headlineText().orElse(""));
+                event.put(
+                        "partitionFaults",
+                        findings.affected.stream()
+                                .map(AffectedPartition::eventFields)
+                                .toList());
+                event.put("reassignments", now.reassigned().size());
+                event.put("recoveries", now.recoveries);
+                event.put(
+                        "notShown",
+                        findings.unknowns().stream().map(Finding::text).toList());
+            }
+            return event;
         }
 
         @Override
@@ -875,24 +1547,45 @@ public class WatchIsr implements Callable<Integer> {
                 screen.clear();
                 news(before, now, screen.width()).forEach(output::print);
             } else {
+                Findings findings = new Findings(now);
                 List<String> parts = describe(now);
                 parts.addAll(isrMoves(before, now));
+                findings.headlineText().ifPresent(headline -> parts.add(0, headline));
+                findings.unknowns().forEach(unknown -> parts.add(unknown.text()));
                 output.print(now.ts + " " + String.join(" | ", parts));
             }
         }
 
         @Override
         public void onSnapshot(Snapshot now) {
+            reportRecoveries(now);
             if (screen.isOn()) {
-                screen.draw(view(now, (long) seconds()));
+                screen.draw(new Screen(now, screen.width(), screen.height()).lines((long) seconds()));
             }
+        }
+
+        /** The number of partitions changes between the estimates too, but the state's own line covers that. */
+        private void reportRecoveries(Snapshot now) {
+            for (Recovery recovery : now.recoveries) {
+                boolean isKnown = reportedRecoveries.stream()
+                        .anyMatch(old -> old.node == recovery.node
+                                && old.progress == recovery.progress
+                                && Objects.equals(old.bytes, recovery.bytes));
+                if (!isKnown && recovery.progress != Progress.MEASURING) {
+                    output.emit("recovery", recovery);
+                    if (!screen.isOn()) {
+                        output.print(now.ts + " " + Findings.describe(recovery).text());
+                    }
+                }
+            }
+            reportedRecoveries = now.recoveries;
         }
 
         /** If all topics are hidden, success would invite a script to take down the next node. */
         void sayWhatWasChecked(Snapshot now, boolean mayHideTopics) {
             int partitions = now.total().partitions;
             if (partitions > 0) {
-                String scope = countOf(now.topics.size(), "topic") + " with " + countOf(partitions, "partition");
+                String scope = countOf(now.topics().size(), "topic") + " with " + countOf(partitions, "partition");
                 String limit = " Only topics that the principal is authorized to see are included.";
                 output.say("Checked %s.%s", scope, mayHideTopics ? limit : "");
             } else if (mayHideTopics) {
@@ -915,14 +1608,395 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /** The sentences that describe a cluster. The dashboard has a translation for each of them. */
+    public enum Sentence {
+        QUORUM_LOST("The quorum is lost."),
+        NO_CONTROLLER("There is no active controller."),
+        DOWN("{1|Node|Nodes} %2$s {1|is|are} down."),
+        FENCED("{1|Node|Nodes} %2$s {1|is|are} running, but fenced."),
+        SILENT("{1|Node|Nodes} %2$s {1|doesn't|don't} respond."),
+        OFFLINE("%2$s {1|is|are} offline."),
+        MANY_OFFLINE("%1$s partitions are offline, such as %2$s."),
+        REFUSING("%2$s {1|refuses|refuse} acks=all."),
+        MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
+        LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
+        OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
+        REASSIGNED("%1$s {1|partition is|partitions are} being reassigned."),
+        BEHIND("Node %2$s is behind in %1$s {1|partition|partitions}."),
+        ESTIMATE("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}."),
+        SHRINKING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, shrinking by %4$s/s."),
+        UNCHANGED("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, and that isn't shrinking."),
+        GROWING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, growing by %4$s/s."),
+        REJOINING("Node %2$s lacks no data by estimate, but hasn't joined %1$s {1|ISR|ISRs} yet."),
+        OFFLINE_DIRECTORY("Node %2$s has an offline log directory, and is behind in %1$s {1|partition|partitions}."),
+        SIZES_DENIED(
+                "Node %2$s is behind in %1$s {1|partition|partitions}. An estimate needs DESCRIBE on the cluster."),
+        MORE_BEHIND("%1$s more {1|node is|nodes are} behind."),
+        MIN_ISR_UNKNOWN("%1$s {1|partition|partitions} may refuse acks=all, because the min ISR is unknown."),
+        MIN_ISR_DENIED("Reading the min ISR needs DESCRIBE_CONFIGS on the topics."),
+        REASSIGNMENTS_UNKNOWN("The reassignments are unknown, so a new replica counts as missing."),
+        REASSIGNMENTS_DENIED("Reading the reassignments needs DESCRIBE on the cluster.");
+
+        /** The first argument is a count, which chooses between the singular and the plural in {1|is|are}. */
+        public final String template;
+
+        Sentence(String template) {
+            this.template = template;
+        }
+
+        public String key() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        Finding with(int count, String... words) {
+            return new Finding(
+                    this,
+                    Stream.<Object>concat(Stream.of(count), Stream.of(words)).toList());
+        }
+    }
+
+    public record Finding(Sentence sentence, List<Object> arguments) {
+        public String text() {
+            Object[] values = arguments.toArray();
+            String format =
+                    sentence.template.replaceAll("\\{1\\|([^|]*)\\|([^}]*)}", values[0].equals(1) ? "$1" : "$2");
+            values[0] = String.format(Locale.ROOT, "%,d", (Integer) values[0]);
+            return String.format(Locale.ROOT, format, values);
+        }
+    }
+
+    /** Says what is broken, what that means for clients, and whether it is getting better. */
+    public static final class Findings {
+        private static final int MAX_NAMED_PARTITIONS = 3;
+        private static final int MAX_NAME_COLUMNS = 60;
+        private static final int MAX_RECOVERIES = 3;
+
+        private final Snapshot now;
+        private final List<AffectedPartition> affected;
+
+        public Findings(Snapshot now) {
+            this.now = now;
+            affected = now.affected();
+        }
+
+        /** The list is empty if the cluster is healthy and at rest. */
+        public List<Finding> headline() {
+            List<Finding> findings = new ArrayList<>();
+            if (now.quorum.isLeaderless()) {
+                findings.add((now.alive() ? Sentence.NO_CONTROLLER : Sentence.QUORUM_LOST).with(1));
+            }
+            nodesByProblem()
+                    .forEach(
+                            (problem, ids) -> findings.add(problem.with(ids.size(), Phrases.firstOf(ids, ids.size()))));
+
+            name(PartitionState.NO_LEADER, Sentence.OFFLINE, Sentence.MANY_OFFLINE)
+                    .ifPresent(findings::add);
+            name(PartitionState.UNDER_MIN_ISR, Sentence.REFUSING, Sentence.MANY_REFUSING)
+                    .ifPresent(findings::add);
+            int atRisk = (int) partitionsAtRisk().count();
+            if (atRisk > 0) {
+                findings.add((atRisk < affected.size() ? Sentence.OTHERS_LACKING : Sentence.LACKING).with(atRisk));
+            }
+            if (!now.reassigned().isEmpty()) {
+                findings.add(Sentence.REASSIGNED.with(now.reassigned().size()));
+            }
+            return findings;
+        }
+
+        public Optional<String> headlineText() {
+            return headline().stream().map(finding -> finding.text()).reduce((text, next) -> text + " " + next);
+        }
+
+        /** Returns the progress of the recoveries, followed by anything that is unknown. */
+        public List<Finding> notes() {
+            return Stream.concat(progress().stream(), unknowns().stream()).toList();
+        }
+
+        /** The node that lacks the most data comes first. */
+        public List<Finding> progress() {
+            List<Finding> findings = now.recoveries.stream()
+                    .sorted(Comparator.comparing(Recovery::bytes, Comparator.nullsFirst(Comparator.reverseOrder())))
+                    .limit(MAX_RECOVERIES)
+                    .map(Findings::describe)
+                    .collect(toCollection(ArrayList::new));
+            if (now.recoveries.size() > MAX_RECOVERIES) {
+                findings.add(Sentence.MORE_BEHIND.with(now.recoveries.size() - MAX_RECOVERIES));
+            }
+            return findings;
+        }
+
+        /** A missing fact is mentioned only if it could change the state of a partition. */
+        List<Finding> unknowns() {
+            List<Finding> findings = new ArrayList<>();
+            Set<Gap> gaps = now.watched.gaps;
+            long withoutMinIsr = partitionsAtRisk()
+                    .filter(partition -> partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR)
+                    .count();
+            if (withoutMinIsr > 0) {
+                findings.add(Sentence.MIN_ISR_UNKNOWN.with((int) withoutMinIsr));
+                if (gaps.contains(Gap.MIN_ISR_DENIED)) {
+                    findings.add(Sentence.MIN_ISR_DENIED.with(1));
+                }
+            }
+
+            // A replica on a broker that is down counts as missing even if it is new.
+            Set<Integer> down = now.downBrokers();
+            boolean isDenied = gaps.contains(Gap.REASSIGNMENTS_DENIED);
+            boolean mayBeNew = affected.stream().anyMatch(partition -> !down.containsAll(partition.missing()));
+            if (mayBeNew && (isDenied || gaps.contains(Gap.REASSIGNMENTS_UNKNOWN))) {
+                findings.add(Sentence.REASSIGNMENTS_UNKNOWN.with(1));
+                if (isDenied) {
+                    findings.add(Sentence.REASSIGNMENTS_DENIED.with(1));
+                }
+            }
+            return findings;
+        }
+
+        private Stream<AffectedPartition> partitionsAtRisk() {
+            return affected.stream().filter(partition -> !partition.state().blocksWrites());
+        }
+
+        private Map<Sentence, List<Integer>> nodesByProblem() {
+            Set<Integer> down = now.downBrokers();
+            Set<Integer> troubled = new TreeSet<>(down);
+            now.nodes.keySet().stream().filter(id -> !now.responds(id)).forEach(troubled::add);
+            return troubled.stream()
+                    .collect(groupingBy(
+                            id -> down.contains(id) ? problemOfBroker(id) : Sentence.SILENT, TreeMap::new, toList()));
+        }
+
+        /** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
+        private Sentence problemOfBroker(int id) {
+            Port port = now.nodes.get(id);
+            if (port == Port.ANSWERS || now.running.contains(id)) {
+                return Sentence.FENCED;
+            }
+            return port == Port.SILENT && !now.isFenced(id) ? Sentence.SILENT : Sentence.DOWN;
+        }
+
+        private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
+            List<String> names = affected.stream()
+                    .filter(partition -> partition.state() == state)
+                    .map(AffectedPartition::name)
+                    .toList();
+            if (names.isEmpty()) {
+                return Optional.empty();
+            }
+
+            String all = Phrases.firstOf(names, MAX_NAMED_PARTITIONS);
+            boolean fits =
+                    names.size() == 1 || names.size() <= MAX_NAMED_PARTITIONS && all.length() <= MAX_NAME_COLUMNS;
+            return Optional.of(fits ? few.with(names.size(), all) : many.with(names.size(), names.get(0)));
+        }
+
+        static Finding describe(Recovery recovery) {
+            Sentence sentence = switch (recovery.progress) {
+                case MEASURING, UNKNOWN -> Sentence.BEHIND;
+                case FIRST_ESTIMATE -> Sentence.ESTIMATE;
+                case SHRINKING -> Sentence.SHRINKING;
+                case UNCHANGED -> Sentence.UNCHANGED;
+                case GROWING -> Sentence.GROWING;
+                case OFFLINE_DIRECTORY -> Sentence.OFFLINE_DIRECTORY;
+                case DENIED -> Sentence.SIZES_DENIED;
+            };
+            if (Objects.equals(recovery.bytes, 0L)) {
+                sentence = Sentence.REJOINING;
+            }
+            return sentence.with(
+                    recovery.partitions,
+                    String.valueOf(recovery.node),
+                    formatBytes(recovery.bytes),
+                    formatBytes(recovery.bytesPerSecond));
+        }
+
+        private static String formatBytes(Long bytes) {
+            if (bytes == null) {
+                return "";
+            }
+
+            List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
+            double amount = bytes;
+            int unit = 0;
+            while (amount >= 1024 && unit < units.size() - 1) {
+                amount /= 1024;
+                unit++;
+            }
+            return String.format(Locale.ROOT, unit > 0 && amount < 10 ? "%.1f %s" : "%.0f %s", amount, units.get(unit));
+        }
+    }
+
+    /** Fits the state on a terminal. Each table starts with its worst rows, and counts those that don't fit. */
+    static final class Screen {
+        /** These lines stay free for the latest changes, which scroll above the view. */
+        private static final int NEWS_LINES = 3;
+
+        /** A table needs its header, one row and the count of the others. */
+        private static final int MIN_TABLE_LINES = 3;
+
+        private final Snapshot now;
+        private final Findings findings;
+        private final int width;
+        private final int height;
+        private final List<String> lines = new ArrayList<>();
+
+        Screen(Snapshot now, int width, int height) {
+            this.now = now;
+            this.width = width;
+            this.height = height;
+            findings = new Findings(now);
+        }
+
+        List<String> lines(long seconds) {
+            ReplicaCounts total = now.total();
+            findings.headlineText().ifPresent(this::addWrapped);
+            lines.add(withoutDates(describeQuorum(now.quorum)) + " | " + seconds + " s");
+            lines.add(lastKnown(now) + "in-sync replicas " + inSync(total) + " | URP " + total.underReplicated
+                    + " | offline " + total.offline() + " of " + total.partitions);
+            findings.notes().forEach(note -> addWrapped(note.text()));
+
+            // The partitions that block writes may take all the room that the other tables can spare.
+            int free = height - lines.size();
+            int room = Math.min(free, Math.max(free - NEWS_LINES, 3 * MIN_TABLE_LINES + 1));
+            List<String> nodes = nodeTable(findings.affected.isEmpty() ? room / 2 : (room + 2) / 3);
+            room -= nodes.size();
+            int blocked =
+                    findings.affected.size() - (int) findings.partitionsAtRisk().count();
+            int wanted = Math.max(room / 2, Math.min(2 * blocked + 2, room - MIN_TABLE_LINES));
+            List<String> partitions =
+                    partitionTable(findings.affected, width, Math.min(room, Math.max(wanted, MIN_TABLE_LINES)));
+
+            lines.addAll(partitions);
+            lines.addAll(nodes);
+            lines.addAll(topicTable(room - partitions.size()));
+            return lines;
+        }
+
+        private void addWrapped(String text) {
+            TerminalWidth.wrap(Output.printable(text), width).lines().forEach(line -> lines.addAll(split(line, width)));
+        }
+
+        static List<String> partitionTable(List<AffectedPartition> affected, int width, int maxLines) {
+            var rows = affected.stream().map(partition -> {
+                int leader = partition.replicas().leader();
+                int minIsr = partition.replicas().minIsr();
+                String unnamed = partition.replicas().isOnline() ? "unknown" : "none";
+                return List.of(
+                        partition.name(),
+                        partition.state().label(),
+                        leader < 0 ? unnamed : String.valueOf(leader),
+                        commas(partition.liveIsr()),
+                        minIsr == PartitionReplicas.UNKNOWN_MIN_ISR ? "?" : String.valueOf(minIsr));
+            });
+            var header = List.of("PARTITION", "STATE", "LEADER", "ISR", "MIN");
+            return new Table(header, rows.limit(Math.max(0, maxLines)).toList(), affected.size()).fit(width, maxLines);
+        }
+
+        private List<String> nodeTable(int maxLines) {
+            List<Integer> ids = new ArrayList<>(now.nodes.keySet());
+            if (ids.size() >= maxLines) {
+                ids.sort(Comparator.comparing(id -> now.responds(id) && !now.isFenced(id)));
+            }
+
+            Map<Integer, Integer> isrs = now.isrs();
+            List<List<String>> rows = new ArrayList<>();
+            for (int id : ids) {
+                String up = now.alive() ? "up" : "up (frozen)";
+                String absent = now.isFenced(id) ? "fenced" : "-";
+                rows.add(List.of(
+                        String.valueOf(id),
+                        now.nodes.get(id).toString(),
+                        now.brokers.contains(id) ? up : absent,
+                        String.valueOf(isrs.getOrDefault(id, 0)),
+                        id == now.controller() ? "active controller" : ""));
+            }
+            return new Table(List.of("NODE", "PORT", "BROKER", "IN ISRS", ""), rows, rows.size()).fit(width, maxLines);
+        }
+
+        private List<String> topicTable(int maxLines) {
+            Map<String, ReplicaCounts> counts = now.countsByTopic();
+            var rows = now.topicsWorstFirst().stream()
+                    .limit(Math.max(0, maxLines))
+                    .map(name -> {
+                        ReplicaCounts topic = counts.get(name);
+                        String inSync = topic.partitions == 0 ? "no such topic" : inSync(topic);
+                        return List.of(
+                                name, inSync, String.valueOf(topic.underReplicated), String.valueOf(topic.offline()));
+                    });
+            return new Table(List.of("TOPIC", "IN SYNC", "URP", "OFFLINE"), rows.toList(), counts.size())
+                    .fit(width, maxLines);
+        }
+    }
+
+    /** The first rows of a table. A name that is too long gets its own line, because shortened names look alike. */
+    private record Table(List<String> header, List<List<String>> rows, int totalRows) {
+        private static final int GAP_COLUMNS = 2;
+
+        List<String> fit(int width, int maxLines) {
+            for (int count = Math.min(rows.size(), maxLines); count >= 0 && totalRows > 0; count--) {
+                List<String> lines = count == 0 ? new ArrayList<>() : layOut(rows.subList(0, count), width);
+                if (count < totalRows) {
+                    String noun = (count == 0 ? "" : "more ") + header.get(0).toLowerCase(Locale.ROOT);
+                    lines.add("... and " + countOf(totalRows - count, noun) + " (use --json to list them all)");
+                }
+                if (lines.size() <= maxLines) {
+                    return lines;
+                }
+            }
+            return List.of();
+        }
+
+        private List<String> layOut(List<List<String>> shown, int width) {
+            List<List<String>> all =
+                    Stream.concat(Stream.of(header), shown.stream()).toList();
+            int[] widths = new int[header.size()];
+            Arrays.setAll(
+                    widths,
+                    column -> all.stream()
+                            .mapToInt(row -> row.get(column).length())
+                            .max()
+                            .orElse(0));
+            int otherColumns = Arrays.stream(widths)
+                    .skip(1)
+                    .map(each -> each + GAP_COLUMNS)
+                    .sum();
+            widths[0] = Math.max(header.get(0).length(), Math.min(widths[0], width - otherColumns));
+
+            List<String> lines = new ArrayList<>();
+            for (List<String> row : all) {
+                StringBuilder line = new StringBuilder();
+                for (int column = 0; column < widths.length; column++) {
+                    String cell = row.get(column);
+                    if (cell.length() > widths[column]) {
+                        lines.addAll(split(cell, width));
+                        cell = "";
+                    }
+                    line.append(cell).append(" ".repeat(widths[column] - cell.length() + GAP_COLUMNS));
+                }
+                lines.add(line.toString().stripTrailing());
+            }
+            return lines;
+        }
+    }
+
+    /** Breaks a word that is wider than the terminal. */
+    private static List<String> split(String text, int width) {
+        return Pattern.compile("(?s).{1," + Math.max(1, width) + "}")
+                .matcher(text)
+                .results()
+                .map(part -> part.group())
+                .toList();
+    }
+
     static List<String> describe(Snapshot now) {
-        StringJoiner topics = new StringJoiner(", ", " (", ")").setEmptyValue(" (no topics)");
-        now.countsByTopic().forEach((name, counts) -> {
-            topics.add(Output.printable(counts.partitions == 0 ? "no topic " + name : name + " " + inSync(counts)));
-        });
+        Map<String, ReplicaCounts> counts = now.countsByTopic();
+        List<String> topics = now.topicsWorstFirst().stream()
+                .map(name ->
+                        counts.get(name).partitions == 0 ? "no topic " + name : name + " " + inSync(counts.get(name)))
+                .toList();
+        String worst = topics.isEmpty() ? "no topics" : Output.printable(Phrases.firstOf(topics, MAX_LISTED));
 
         List<String> parts = describeCluster(now);
-        parts.add("in-sync replicas " + inSync(now.total()) + topics);
+        parts.add("in-sync replicas " + inSync(now.total()) + " (" + worst + ")");
         return parts;
     }
 
@@ -952,6 +2026,7 @@ public class WatchIsr implements Callable<Integer> {
             case NO_LEADER -> "no active controller since " + Output.timestamp(quorum.since) + suffix;
             case LOST -> "quorum lost, metadata frozen since " + Output.timestamp(quorum.since) + suffix;
             case NOT_SHOWN -> "controller not shown";
+            case UNKNOWN -> "controller unknown (no response yet)";
             case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
             case ZOOKEEPER -> "no KRaft quorum (the cluster uses ZooKeeper)";
         };
@@ -982,8 +2057,15 @@ public class WatchIsr implements Callable<Integer> {
             parts.removeAll(describeCluster(before));
         }
         boolean doAllAnswer = now.nodesWith(Port.ANSWERS).size() == now.nodes.size();
-        if (parts.isEmpty() || doAllAnswer && before.nodesWith(Port.ANSWERS).size() < before.nodes.size()) {
+        if (doAllAnswer && before.nodesWith(Port.ANSWERS).size() < before.nodes.size()) {
             parts.add("ports: answers " + commas(now.nodesWith(Port.ANSWERS)));
+        }
+
+        if (parts.isEmpty()) {
+            new Findings(now).headline().forEach(finding -> parts.add(finding.text()));
+        }
+        if (parts.isEmpty()) {
+            parts.add("in-sync replicas " + inSync(now.total()));
         }
 
         String time = now.ts.replaceFirst(".*T(.*\\.\\d{3}).*", "$1 ");
@@ -1001,48 +2083,19 @@ public class WatchIsr implements Callable<Integer> {
         return lines;
     }
 
-    private static List<String> view(Snapshot now, long seconds) {
-        ReplicaCounts total = now.total();
-        List<String> lines = new ArrayList<>();
-        lines.add(withoutDates(describeQuorum(now.quorum)) + " | " + seconds + " s");
-        lines.add(lastKnown(now) + "in-sync replicas " + inSync(total) + " | URP " + total.underReplicated
-                + " | offline " + total.offline() + " of " + total.partitions);
-
-        Map<Integer, Integer> isrs = now.isrs();
-        String nodeRow = "%-5s %-8s %-11s %7s%s";
-        lines.add(String.format(Locale.ROOT, nodeRow, "NODE", "PORT", "BROKER", "IN ISRS", ""));
-        now.nodes.forEach((id, port) -> {
-            String up = now.alive() ? "up" : "up (frozen)";
-            String absent = now.isFenced(id) ? "fenced" : "-";
-            String broker = now.brokers.contains(id) ? up : absent;
-            String remark = id == now.controller() ? "  active controller" : "";
-            lines.add(String.format(Locale.ROOT, nodeRow, id, port, broker, isrs.getOrDefault(id, 0), remark));
-        });
-
-        // The screen may be too short for all topics, so those that lack the most replicas come first.
-        var topics = new ArrayList<>(now.countsByTopic().entrySet());
-        topics.sort(Comparator.comparing(topic -> topic.getValue().inSync - topic.getValue().replicas));
-        int nameColumns = 32;
-        String topicRow = "%-" + nameColumns + "s %11s %4s %7s";
-        lines.add(String.format(Locale.ROOT, topicRow, "TOPIC", "IN SYNC", "URP", "OFFLINE"));
-        for (var topic : topics) {
-            String name = StatusArea.truncate(Output.printable(topic.getKey()), nameColumns);
-            ReplicaCounts row = topic.getValue();
-            lines.add(String.format(Locale.ROOT, topicRow, name, inSync(row), row.underReplicated, row.offline()));
-        }
-        return lines;
-    }
-
     /** Lists the reasons why the cluster isn't in sync, or else its whole state. */
     private static Exit missed(String problem, Snapshot now) {
         ReplicaCounts total = now.total();
         StringJoiner reasons = new StringJoiner("; ").setEmptyValue(String.join("; ", describe(now)));
-        if (now.quorum.isLeaderless()) {
+        if (now.quorum.isLeaderless() || now.quorum.status == Status.UNKNOWN) {
             reasons.add(describeQuorum(now.quorum));
         }
-        now.topics.keySet().stream()
-                .filter(topic -> now.topics.get(topic).isEmpty())
-                .forEach(topic -> reasons.add("topic " + topic + " doesn't exist"));
+        if (!now.missingTopics().isEmpty()) {
+            reasons.add("topic " + Phrases.firstOf(now.missingTopics(), MAX_LISTED) + " doesn't exist");
+        }
+        if (!now.reassigned().isEmpty()) {
+            reasons.add("a reassignment is moving " + countOf(now.reassigned().size(), "partition"));
+        }
         if (total.underReplicated > 0) {
             reasons.add("in-sync replicas " + inSync(total));
         }
@@ -1061,7 +2114,8 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     public static String paint(String line) {
-        String red = "\\b(refuses|silent|fenced|quorum lost|[Nn]o active controller|offline [1-9]\\d*)\\b";
+        String red = "\\b(refuses?( acks=all)?|silent|fenced|quorum( is)? lost|(?<=is |are )(down|offline)|no leader"
+                + "|under min ISR|[Nn]o active controller|offline [1-9]\\d*)\\b";
         String green = "\\b(answers|up(?! .frozen)|(?<![Nn]o )active controller)\\b";
         String yellow = "\\b(frozen|URP [1-9]\\d*)\\b";
         return line.replaceAll(red, "\033[31m$1\033[m")
@@ -1111,6 +2165,63 @@ public class WatchIsr implements Callable<Integer> {
         @Override
         public int getAsInt() {
             return code;
+        }
+    }
+
+    /**
+     * A partition that isn't healthy.
+     *
+     * @param liveIsr the in-sync replicas on live brokers
+     * @param missing the replicas that are out of sync or down
+     */
+    public record AffectedPartition(
+            PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
+        /**
+         * Returns the unhealthy partitions, with the most severe first.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public static List<AffectedPartition> worstFirst(
+                List<PartitionReplicas> partitions, Set<Integer> downBrokers, boolean canElectLeader) {
+            List<AffectedPartition> affected = new ArrayList<>();
+            for (PartitionReplicas partition : partitions) {
+                PartitionState state = partition.state(downBrokers, canElectLeader);
+                if (state != PartitionState.HEALTHY) {
+                    affected.add(new AffectedPartition(
+                            partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
+                }
+            }
+
+            affected.sort(Comparator.comparing(AffectedPartition::state)
+                    .thenComparing(AffectedPartition::topic)
+                    .thenComparing(AffectedPartition::partition));
+            return affected;
+        }
+
+        public String topic() {
+            return replicas.topic();
+        }
+
+        public int partition() {
+            return replicas.partition().partition();
+        }
+
+        /** Returns Kafka's name for the partition, such as orders-0. */
+        public String name() {
+            return replicas.partition().toString();
+        }
+
+        /** Returns the partition's entry in the list "partitionFaults" of an event. */
+        public Map<String, Object> eventFields() {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("topic", topic());
+            fields.put("partition", partition());
+            fields.put("state", state.toString());
+            fields.put("leader", replicas.leader());
+            fields.put("isr", liveIsr);
+            fields.put("missing", missing);
+            fields.put("minIsr", replicas.minIsr());
+            return fields;
         }
     }
 
@@ -1182,6 +2293,7 @@ public class WatchIsr implements Callable<Integer> {
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
         private static final int PROBE_TIMEOUT_MS = 1_500;
+        private static final int MAX_ROUND_TRIP_MS = 5_000;
 
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
@@ -1189,6 +2301,21 @@ public class WatchIsr implements Callable<Integer> {
 
         public String protocol() {
             return properties.getProperty("security.protocol", "PLAINTEXT");
+        }
+
+        public int timeoutMs() {
+            return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        }
+
+        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
+        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
+            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
+            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
+        }
+
+        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
+        public RoundTrip measureRoundTrip() throws InterruptedException {
+            return findRoundTrip().orElse(new RoundTrip(0));
         }
 
         /** Returns a copy of the client properties with the overrides applied. */
@@ -1221,6 +2348,11 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
+                found = probePatiently(found);
+            }
+
             if (found.containsKey(Endpoint.USABLE)) {
                 return found.get(Endpoint.USABLE);
             }
@@ -1232,6 +2364,45 @@ public class WatchIsr implements Callable<Integer> {
 
             var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
             throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+        }
+
+        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
+        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
+            Map<Endpoint.State, String> found = firstResult;
+            long attemptMs = PROBE_TIMEOUT_MS;
+            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
+                long startNanos = System.nanoTime();
+                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
+                if (attemptMs <= PROBE_TIMEOUT_MS) {
+                    break;
+                }
+
+                found = probeInterruptibly((int) attemptMs);
+                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
+                    // No probe has timed out, so more time wouldn't help.
+                    break;
+                }
+            }
+            return found;
+        }
+
+        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
+        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
+            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
+            Daemons.start("probes", probes);
+            try {
+                return probes.get();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw new CompletionException(e.getCause());
+            }
+        }
+
+        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
+        private int patienceMs() {
+            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -1298,8 +2469,68 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /**
+     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
+     * request doesn't have to cover a handshake.
+     */
+    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
+        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
+        private static final int MAX_CLIENTS = 4;
+
+        /**
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
+         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         *
+         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
+         */
+        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
+                throws ExecutionException, InterruptedException {
+            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
+            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
+            try {
+                while (true) {
+                    // The oldest clients stay, because a slow handshake needs all of its time.
+                    if (racing.size() == MAX_CLIENTS) {
+                        racing.removeLast().close(Duration.ZERO);
+                    }
+
+                    Admin client = newClient.get();
+                    racing.add(client);
+                    var response = client.describeCluster().nodes();
+                    response.whenComplete((nodes, error) -> {
+                        if (racing.contains(client)) {
+                            finished.add(Map.entry(client, response));
+                        }
+                    });
+
+                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
+                    if (first != null && racing.contains(first.getKey())) {
+                        first.getValue().get();
+                        racing.remove(first.getKey());
+                        return new ConnectedAdmin(first.getKey());
+                    }
+                }
+            } finally {
+                racing.forEach(loser -> loser.close(Duration.ZERO));
+            }
+        }
+
+        /** This doesn't wait for the nodes that don't respond. */
+        @Override
+        public void close() {
+            admin.close(Duration.ZERO);
+        }
+    }
+
     /** Turns the options that select a cluster into client properties. */
     public static class ConnectionOptions {
+        /** These commands accept the options of this class, and use a running cluster. */
+        private static final String CLUSTER_COMMANDS =
+                "create-topic|find-controller|watch-.*|health|probe|check-.*|resilient-.*|perf|consumer-perf|dashboard";
+
+        /** These commands also need to know where the nodes run. */
+        private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
+
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -1323,6 +2554,9 @@ public class WatchIsr implements Callable<Integer> {
         @CommandLine.Spec
         CommandLine.Model.CommandSpec spec;
 
+        /** Whether a property on the command line has replaced the address. */
+        private boolean isAddressOverridden;
+
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
@@ -1341,11 +2575,35 @@ public class WatchIsr implements Callable<Integer> {
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
-            return clientsFor(properties);
+            return adopt(properties);
+        }
+
+        /** Returns the user's options that make another command use the same cluster. Variables apply to it anyway. */
+        List<String> optionsFor(String command, CommandLine.ParseResult typed) {
+            List<String> options = new ArrayList<>();
+            if (typed == null || !command.matches(CLUSTER_COMMANDS + "|" + NODE_COMMANDS)) {
+                return options;
+            }
+
+            if (typed.hasMatchedOption("-b") || isAddressOverridden) {
+                options.addAll(List.of("-b", bootstrapServer));
+            }
+            if (commandConfig != null
+                    && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
+                options.addAll(List.of("--command-config", commandConfig.toString()));
+            }
+            for (String name : List.of("--runtime", "--data-dir")) {
+                if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+                    options.addAll(List.of(
+                            name,
+                            typed.matchedOption(name).originalStringValues().get(0)));
+                }
+            }
+            return options;
         }
 
         /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
-        public Clients clientsFor(Properties properties) {
+        private Clients adopt(Properties properties) {
             bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
             properties.put("bootstrap.servers", bootstrapServer);
             // Kafka ignores the case of the protocol, and the spaces around it.
@@ -1381,6 +2639,23 @@ public class WatchIsr implements Callable<Integer> {
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
             }
+        }
+    }
+
+    /** Creates threads that don't keep the JVM alive. */
+    public static final class Daemons {
+        public static Thread start(String name, Runnable task) {
+            Thread thread = named(name).newThread(task);
+            thread.start();
+            return thread;
+        }
+
+        public static ThreadFactory named(String name) {
+            return task -> {
+                Thread thread = new Thread(task, name);
+                thread.setDaemon(true);
+                return thread;
+            };
         }
     }
 
@@ -1530,7 +2805,7 @@ public class WatchIsr implements Callable<Integer> {
          */
         private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
             try {
-                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
             } catch (ConnectException | NoRouteToHostException e) {
                 throw e;
             } catch (SocketTimeoutException | SocketException | EOFException e) {
@@ -1543,13 +2818,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private static boolean respondsToTlsHello(Node node, int timeoutMs) {
             try (Socket socket = connect(node, timeoutMs)) {
-                // The hello includes the host name, by which a proxy may choose the broker.
-                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-                engine.setUseClientMode(true);
-                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-                engine.wrap(ByteBuffer.allocate(0), hello);
-                socket.getOutputStream().write(hello.array(), 0, hello.position());
-
+                socket.getOutputStream().write(tlsHello(node));
                 int recordType = socket.getInputStream().read();
                 return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
             } catch (IOException | NoSuchAlgorithmException e) {
@@ -1557,21 +2826,77 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
+        /** The hello includes the host name, by which a proxy may choose the broker. */
+        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            return Arrays.copyOf(hello.array(), hello.position());
+        }
+
+        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
+        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
+                throws InterruptedException {
+            List<Callable<RoundTrip>> measurements = new ArrayList<>();
+            for (Node node : nodes) {
+                measurements.add(() -> {
+                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
+                    // A single measurement may include a pause of either JVM.
+                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
+                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
+                });
+            }
+
+            ExecutorService threads = Executors.newCachedThreadPool();
+            try {
+                return Optional.of(threads.invokeAny(measurements));
+            } catch (ExecutionException noResponse) {
+                return Optional.empty();
+            } finally {
+                threads.shutdown();
+            }
+        }
+
+        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
+            try (Socket socket = connect(node, timeoutMs)) {
+                socket.getOutputStream().write(greeting);
+                long sentNanos = System.nanoTime();
+                if (socket.getInputStream().read() < 0) {
+                    throw new EOFException();
+                }
+                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+            }
+        }
+
+        private static AbstractRequest versionsRequest() {
+            return new ApiVersionsRequest.Builder().build((short) 0);
+        }
+
+        private static RequestHeader headerOf(AbstractRequest request) {
+            return new RequestHeader(request.apiKey(), request.version(), "", 1);
+        }
+
+        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
+        private static byte[] frame(AbstractRequest request) {
+            ByteBuffer body = request.serializeWithHeader(headerOf(request));
+            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                    .putInt(body.remaining())
+                    .put(body)
+                    .array();
+        }
+
         /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
-                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                out.writeInt(question.remaining());
-                out.write(question.array(), 0, question.remaining());
+                socket.getOutputStream().write(frame(request));
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
                 int firstByte = size >>> 24;
                 if (firstByte != 0) {
                     throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
                 }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
             }
         }
 
@@ -1591,6 +2916,34 @@ public class WatchIsr implements Callable<Integer> {
                 }
             }
             throw failure;
+        }
+    }
+
+    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    public static final class EventFile {
+        /** Opening the file again from time to time lets the user rotate it. */
+        private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
+
+        private OutputStream stream;
+        private long openedNanos;
+
+        synchronized void appendLine(File file, String line) throws IOException {
+            if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
+                // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
+                try (OutputStream previous = stream) {
+                    stream = null;
+                    stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
+                    openedNanos = System.nanoTime();
+                }
+            }
+            stream.write((line + "\n").getBytes(UTF_8));
+        }
+
+        /** A later line opens the file again. */
+        synchronized void release() throws IOException {
+            try (OutputStream previous = stream) {
+                stream = null;
+            }
         }
     }
 
@@ -1652,6 +3005,173 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(0, texts.footer()));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+            }
+
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                Optional<String> mixinTitle = mixinTitle(command, option);
+                if (mixinTitle.isPresent()) {
+                    title = mixinTitle.get();
+                } else if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    if (element.isAnnotationPresent(Group.class)) {
+                        titles.put(
+                                member.getDeclaringClass(),
+                                element.getAnnotation(Group.class).value());
+                    }
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /**
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
+         * forgets the group's earlier options if the user repeats one.
+         */
+        private static Optional<String> mixinTitle(
+                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
+            for (var mixin : command.mixins().entrySet()) {
+                if (mixin.getValue().options().contains(option)) {
+                    Optional<String> own =
+                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
+                    Object options = mixin.getValue().userObject();
+                    return options instanceof Output || options instanceof ConnectionOptions
+                            ? Optional.of(COMMON_GROUP)
+                            : mixinTitle(mixin.getValue(), option).or(() -> own);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(DESCRIPTION_COLUMN, description);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(int indent, String... paragraphs) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
     /** Parses durations, client property files and argument files. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
@@ -1697,22 +3217,27 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
-        static String[] expandFiles(String... arguments) {
+        static String[] expandFiles(Consumer<String> onEmptyFile, String... arguments) {
             List<String> expanded = new ArrayList<>();
             for (String argument : arguments) {
-                expand(argument, expanded, new HashSet<>());
+                expand(argument, expanded, new HashSet<>(), onEmptyFile);
             }
             return expanded.toArray(String[]::new);
         }
 
-        private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+        private static void expand(
+                String argument, List<String> expanded, Set<String> filesRead, Consumer<String> onEmptyFile) {
             if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
                 expanded.add(argument.replaceFirst("^@@", "@"));
             } else if (filesRead.add(argument)) {
                 try {
                     byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                     String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                    splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                    List<String> words = splitArguments(text);
+                    if (words.isEmpty()) {
+                        onEmptyFile.accept(argument);
+                    }
+                    words.forEach(word -> expand(word, expanded, filesRead, onEmptyFile));
                 } catch (IOException e) {
                     throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
                 }
@@ -1754,6 +3279,11 @@ public class WatchIsr implements Callable<Integer> {
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
         private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
 
+        /** Matches the files of the repository that messages refer to. */
+        private static final Pattern OWN_FILE =
+                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
+                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+
         /** Zsh expands a word that starts with an equals sign. */
         private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
 
@@ -1766,9 +3296,36 @@ public class WatchIsr implements Callable<Integer> {
                 "watch-isr", "WatchIsr.java",
                 "resilient-producer", "ResilientProducer.java");
 
+        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
+        public static String adapt(String message) {
+            String javaCommand = System.getProperty("sun.java.command", "");
+            return OWN_FILE.matcher(adaptCommands(message))
+                    .replaceAll(file ->
+                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        }
+
+        /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
+        static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
+            if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+                return message;
+            }
+
+            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
+                    .matcher(message)
+                    .replaceAll(suggestion -> {
+                        String name = suggestion.group(1);
+                        return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+                    });
+        }
+
         /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
         static String adaptCommands(String message) {
-            return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
+            return mayQuoteLauncher() ? message : rewrite(message);
+        }
+
+        private static boolean mayQuoteLauncher() {
+            return System.getProperty("sun.java.command", "").contains(LAUNCHER);
         }
 
         private static String rewrite(String message) {
@@ -1806,6 +3363,19 @@ public class WatchIsr implements Callable<Integer> {
             });
         }
 
+        /** Returns the path at which the user finds a file of the repository. */
+        public static String locate(String file) {
+            if (isInClone()) {
+                return file;
+            }
+
+            Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
+            if (launcher.isAbsolute()) {
+                return quote(launcher.resolveSibling(file).toString());
+            }
+            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
+        }
+
         private static boolean isInClone() {
             return Files.exists(Path.of("scripts/launcher/commands.sh"));
         }
@@ -1839,6 +3409,17 @@ public class WatchIsr implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
+        /** Returns true if all addresses have the form of the lab's nodes. */
+        public static boolean owns(String addresses) {
+            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
+            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        }
+
+        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
+        static boolean isAt(String addresses) {
+            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        }
+
         static String addresses() {
             try {
                 Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
@@ -1867,16 +3448,145 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+
+    /**
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
+     */
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        /** Merges a later result for the topics that still exist. If a request has failed, the known value stays. */
+        public MinIsrs updatedWith(MinIsrs later, Set<String> topics) {
+            MinIsrs merged = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (String topic : topics) {
+                boolean isAbsent =
+                        !byTopic.containsKey(topic) && !failures.containsKey(topic) && !unreported.contains(topic);
+                MinIsrs source = isAbsent || later.byTopic.containsKey(topic) ? later : this;
+                merged.byTopic.compute(topic, (name, none) -> source.byTopic.get(name));
+                merged.failures.compute(topic, (name, none) -> source.failures.get(name));
+                if (source.inherited.contains(topic)) {
+                    merged.inherited.add(topic);
+                } else if (source.unreported.contains(topic)) {
+                    merged.unreported.add(topic);
+                }
+            }
+            return merged;
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        }
+    }
+
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
-    @Command(
-            mixinStandardHelpOptions = true,
-            version = "kraft-lab " + Output.VERSION,
-            sortOptions = false,
-            abbreviateSynopsis = true,
-            headerHeading = "Examples:%n",
-            synopsisHeading = "%nUsage: ",
-            parameterListHeading = "%nArguments:%n",
-            optionListHeading = "%nOptions:%n")
+    @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
         public static final String VERSION = "0.3.0";
 
@@ -1884,7 +3594,12 @@ public class WatchIsr implements Callable<Integer> {
         static final int SOCKET = 0140000;
         private static final int FILE_TYPE_MASK = 0170000;
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-        private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+        private static final Pattern PLAIN_ASCII = Pattern.compile("[ -~]*");
+        private static final DateTimeFormatter TIMESTAMP =
+                new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
+
+        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
@@ -1906,6 +3621,26 @@ public class WatchIsr implements Callable<Integer> {
         /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
         public Executor writer = Runnable::run;
 
+        /** Returns the options that a suggested command needs to reach the same cluster. */
+        Function<String, List<String>> optionsForAdvice = command -> List.of();
+
+        // A command may replace out and err with writers that draw a progress bar.
+        private PrintWriter originalOut;
+        private PrintWriter originalErr;
+        private volatile int errorColumns;
+
+        private final EventFile eventFile = new EventFile();
+
+        /** This is created for the first event, and then keeps what it has learned about each type of record. */
+        private JSON jackson;
+
+        void useStreams(PrintWriter stdout, PrintWriter stderr) {
+            out = stdout;
+            err = stderr;
+            originalOut = stdout;
+            originalErr = stderr;
+        }
+
         /** Prints a line of the result, unless the user asked for JSON. */
         public void print(String line) {
             if (!json) {
@@ -1913,25 +3648,51 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
-        /** Prints progress, a warning or an error. */
+        /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
+        public void printSentence(String sentence) {
+            if (!json) {
+                out.println(wrapForStdout(printable(sentence)));
+            }
+        }
+
+        String wrapForStdout(String text) {
+            return text.length() <= ALWAYS_FITTING_COLUMNS
+                    ? text
+                    : TerminalWidth.wrap(text, TerminalWidth.of(originalOut));
+        }
+
+        /** Prints progress, a warning or an error. On a terminal, it is wrapped between words. */
         public void say(String format, Object... values) {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
-            err.println(Invocation.adaptCommands(printable(message)));
+            String text = Invocation.adapt(printable(Invocation.addOptions(message, optionsForAdvice)));
+            err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
+        }
+
+        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
+        private int errorWidth() {
+            if (errorColumns == 0) {
+                errorColumns = TerminalWidth.of(originalErr);
+            }
+            return errorColumns;
         }
 
         /** Writes an event, whose fields come from a record or a map. Null values are left out. */
         public synchronized void emit(String type, Object fields) {
             if (json || events != null) {
-                String time = timestamp(Instant.now());
+                Instant time = Instant.now();
                 writer.execute(() -> write(time, type, fields));
             }
         }
 
-        private void write(String time, String type, Object fields) {
+        private void write(Instant time, String type, Object fields) {
             try {
-                JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-                String rest = jackson.asString(fields).substring("{".length());
-                publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+                if (jackson == null) {
+                    jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+                }
+
+                String start =
+                        "{\"ts\":\"" + timestamp(time) + "\",\"source\":\"" + spec.name() + "\",\"type\":\"" + type;
+                publish(printable(start + "\"," + jackson.asString(fields).substring("{".length())));
             } catch (IOException e) {
                 throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
@@ -1942,17 +3703,30 @@ public class WatchIsr implements Callable<Integer> {
                 out.println(event);
             }
             if (events != null) {
-                Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+                eventFile.appendLine(events, event);
+            }
+        }
+
+        void closeEvents() {
+            try {
+                eventFile.release();
+            } catch (IOException e) {
+                throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
             }
         }
 
         public static String timestamp(Instant time) {
-            return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+            return TIMESTAMP.format(time);
         }
 
         /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
         public static String printable(Object value) {
-            Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+            String text = String.valueOf(value);
+            if (PLAIN_ASCII.matcher(text).matches()) {
+                return text;
+            }
+
+            Matcher control = CONTROL_CHARACTER.matcher(text);
             IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
             return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
         }
@@ -1967,15 +3741,223 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
+     * the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
+     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            return nodes == null
+                    ? List.of()
+                    : ClusterNodes.ids(nodes).stream().sorted().toList();
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        public PartitionReplicas withAdding(List<Integer> addingReplicas) {
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
+        }
+
+        /** Like Kafka's own tools, this leaves out the replicas that a reassignment is adding. */
+        public int replicationFactor() {
+            return withoutAdding(replicas).size();
+        }
+
+        /** Returns how many of the replicas that {@link #replicationFactor} counts are in the ISR. */
+        public int inSyncCount() {
+            return withoutAdding(isr).size();
+        }
+
+        private List<Integer> withoutAdding(List<Integer> ids) {
+            return adding.isEmpty()
+                    ? ids
+                    : ids.stream().filter(id -> !adding.contains(id)).toList();
+        }
+
+        /** Returns false even if the ISR lacks only a replica that is being added. */
+        public boolean hasFullIsr() {
+            return isr.size() == replicas.size();
+        }
+
+        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    public static final class Phrases {
+        /** Returns a phrase such as "a, b, c and 7 more". */
+        public static String firstOf(Collection<?> items, int limit) {
+            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
+            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /** The reassignments in progress. In the metadata, a replica that is being added looks like one that has failed. */
+    public record Reassignments(Map<TopicPartition, PartitionReassignment> byPartition) {
+        /** This needs an active controller, and DESCRIBE on the cluster. */
+        public static Reassignments query(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            var options = new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs);
+            return new Reassignments(
+                    admin.listPartitionReassignments(options).reassignments().get());
+        }
+
+        /** Returns the partition with the replicas that are being added. */
+        public PartitionReplicas applyTo(PartitionReplicas partition) {
+            PartitionReassignment reassignment = byPartition.get(partition.partition());
+            return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
+        }
+    }
+
+    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    public record RoundTrip(int ms) {
+        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
+        private static final int PER_REQUEST = 4;
+
+        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
+        private static final int PER_NEW_CLIENT = 24;
+
+        /** The timeouts for a local cluster already allow for this round trip. */
+        private static final int LOCAL_MS = 10;
+
+        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
+        public int forRequestMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
+        }
+
+        /** Returns the timeout for a request that has to connect and authenticate first. */
+        public int forHandshakeMs(int localTimeoutMs) {
+            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
+        }
+    }
+
     /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
     public static final class Runner {
         public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
         private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+        private static final int MAX_SUGGESTIONS = 3;
 
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+        private Consumer<String> onEmptyFile = argument -> {};
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -1985,15 +3967,15 @@ public class WatchIsr implements Callable<Integer> {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                     .setExecutionStrategy(this::execute)
-                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+            HelpLayout.install(commandLine);
+            output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
         }
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
         public int run(PrintWriter out, PrintWriter err, String... args) {
-            output.out = out;
-            output.err = err;
+            output.useStreams(out, err);
             commandLine.setOut(out).setErr(err);
 
             Thread worker = Thread.currentThread();
@@ -2007,8 +3989,9 @@ public class WatchIsr implements Callable<Integer> {
 
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
-                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+                String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, args) : args;
                 int code = commandLine.setExpandAtFiles(false).execute(expanded);
+                output.closeEvents();
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -2041,10 +4024,42 @@ public class WatchIsr implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
-        /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
-        private int explainUsage(String message) {
-            String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
-            return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+        private int explainUsage(CommandLine.ParameterException e) {
+            String message = withTypedChoices(e.getMessage()) + " (see --help)";
+            if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+                List<String> similar = similarOptions(unmatched);
+                message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+            }
+            return explain(new Exit(USAGE, message));
+        }
+
+        /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
+        private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
+            char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
+            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
+            for (String name : e.getSuggestions()) {
+                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
+                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
+                    bySharedLength
+                            .computeIfAbsent(length, any -> new ArrayList<>())
+                            .add(name);
+                }
+            }
+            return bySharedLength.isEmpty()
+                    ? List.of()
+                    : bySharedLength.lastEntry().getValue().stream()
+                            .limit(MAX_SUGGESTIONS)
+                            .toList();
+        }
+
+        /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
+        private static String withTypedChoices(String message) {
+            Matcher list = Pattern.compile("(?<=expected one of \\[)[^]]*").matcher(message);
+            return list.replaceAll(choices -> {
+                String withoutJavaNames = choices.group().replaceAll("\\b[A-Z_]+, (?=[a-z])", "");
+                return Matcher.quoteReplacement(withoutJavaNames.toLowerCase(Locale.ROOT));
+            });
         }
 
         private int explain(Exception problem) {
@@ -2202,6 +4217,11 @@ public class WatchIsr implements Callable<Integer> {
             return size.columns() - 1;
         }
 
+        /** Returns how many lines fit, as of the latest call of {@link #width}. */
+        public synchronized int height() {
+            return Math.max(1, size.rows() - 1);
+        }
+
         /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
         public synchronized void draw(List<String> lines) {
             if (terminal == null) {
@@ -2217,7 +4237,7 @@ public class WatchIsr implements Callable<Integer> {
             String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
 
             drawnLines = lines.stream()
-                    .limit(Math.max(1, size.rows() - 1))
+                    .limit(height())
                     .map(line -> truncate(Output.printable(line), width))
                     .toList();
             List<String> colored = drawnLines.stream().map(colorizer).toList();
@@ -2311,9 +4331,82 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Measures the terminal's width, and wraps lines that exceed it. */
     public static final class TerminalWidth {
+        /** The width of a file, a pipe, or a writer supplied by another script. */
+        public static final int NO_LIMIT = Integer.MAX_VALUE;
+
         static final Size DEFAULT_SIZE = new Size(24, 80);
 
+        private static final int HANGING_INDENT_COLUMNS = 2;
+
+        /** A table cell would be hard to read if it were wrapped into fewer columns. */
+        private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
+
+        /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
+        private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
+
+        private static final String PASTED_PROGRAM = "(?:(?:\\./)?jbang|kafka-[a-z-]+\\.sh)";
+        private static final String PROGRAM = "(?:" + PASTED_PROGRAM + "|docker|sudo|ss|kill)";
+
+        /**
+         * Matches a word. A command counts as one word, so that users can copy it. It stands in backticks or quotes, or
+         * it follows a colon at the end of the line.
+         */
+        private static final Pattern WORD =
+                Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
+
         record Size(int rows, int columns) {}
+
+        /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
+        public static int of(PrintWriter stream) {
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
+        }
+
+        /**
+         * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
+         * with backslashes, so it can still be copied.
+         *
+         * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the
+         * row is returned unchanged for the caller to truncate.
+         */
+        public static String wrap(String line, int width) {
+            if (length(line) <= width) {
+                return line;
+            }
+
+            Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
+            if (leadingCells.lookingAt()) {
+                int cellStart = leadingCells.end();
+                return width - cellStart < MIN_WRAPPED_CELL_COLUMNS
+                        ? line
+                        : wrapFrom(line, cellStart, cellStart, width);
+            }
+
+            int textStart = line.length() - line.stripLeading().length();
+            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+        }
+
+        /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
+            String text = line.substring(start);
+            String continuation = text.startsWith("$ ") ? " \\" : "";
+
+            StringBuilder wrapped = new StringBuilder();
+            StringBuilder current = new StringBuilder(line.substring(0, start));
+            boolean isFirstWord = true;
+            for (String word :
+                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
+                if (isFirstWord) {
+                    current.append(word);
+                    isFirstWord = false;
+                } else if (length(current + " " + word) + continuation.length() > width) {
+                    wrapped.append(current).append(continuation).append('\n');
+                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+                } else {
+                    current.append(' ').append(word);
+                }
+            }
+            return wrapped.append(current).toString();
+        }
 
         /** Returns the fallback if the terminal doesn't report its size. */
         static Size readSize(Size fallback) {
@@ -2326,12 +4419,19 @@ public class WatchIsr implements Callable<Integer> {
                 return fallback;
             }
         }
+
+        private static int length(String text) {
+            return text.codePointCount(0, text.length());
+        }
     }
 
     /** Identifies the voters of a metadata quorum, and checks which of them follow its leader. */
     public static final class Voters {
         private static final long MAX_FETCH_AGE_MS = 3_000;
         private static final long NEVER_FETCHED = -1;
+
+        /** A running node fetches the metadata log twice a second. */
+        private static final long MAX_RUNNING_FETCH_AGE_MS = 1_500;
 
         /** Returns the voters at their controller ports. Kafka reports these since version 3.9. */
         public static Map<Integer, Node> endpoints(QuorumInfo quorum) {
@@ -2348,6 +4448,15 @@ public class WatchIsr implements Callable<Integer> {
                     .filter(voter -> isRecent(voter.lastFetchTimestamp(), quorum))
                     .map(voter -> voter.replicaId())
                     .collect(toCollection(TreeSet::new));
+        }
+
+        /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
+        public static Set<Integer> runningNodes(QuorumInfo quorum) {
+            long oldestMs = leaderTimeMs(quorum) - MAX_RUNNING_FETCH_AGE_MS;
+            return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                    .filter(node -> node.lastFetchTimestamp().orElse(Long.MIN_VALUE) >= oldestMs)
+                    .map(node -> node.replicaId())
+                    .collect(toSet());
         }
 
         static boolean isRecent(OptionalLong timeMs, QuorumInfo quorum) {

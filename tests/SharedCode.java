@@ -139,6 +139,11 @@ final class SharedCode {
         }
 
         private boolean isNeeded(Tree member) {
+            // An enum stays whole, because the order of its constants and the punctuation between them matter.
+            if (source.type().getKind() == Tree.Kind.ENUM) {
+                return true;
+            }
+
             if (member instanceof MethodTree method) {
                 boolean isConstructor = method.getReturnType() == null;
                 return isConstructor

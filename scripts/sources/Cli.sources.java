@@ -1,8 +1,11 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
+//SOURCES ../lib/core/cli/ConnectedAdmin.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
+//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventFile.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/ExitCodes.java
 //SOURCES ../lib/core/cli/Failures.java
@@ -11,8 +14,8 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/OptionGroups.java
 //SOURCES ../lib/core/cli/Output.java
+//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/cli/Runner.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java

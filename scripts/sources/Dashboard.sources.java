@@ -13,5 +13,4 @@
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
-//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/events/LeaderEvent.java

@@ -12,6 +12,7 @@
 //SOURCES ../lib/clients/group/OffsetReset.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/core/cli/Acks.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java

@@ -11,7 +11,6 @@
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java

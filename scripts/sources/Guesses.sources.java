@@ -6,7 +6,6 @@
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //SOURCES ../KillNode.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/teaching/grade/Guesses.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java

@@ -43,8 +43,8 @@
 //SOURCES ../lib/cluster/runtime/ContainerCluster.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/core/cli/Acks.java
 //SOURCES ../lib/core/cli/Markdown.java
-//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java

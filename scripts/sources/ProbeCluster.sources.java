@@ -10,6 +10,5 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Voters.java
 //SOURCES ../lib/core/events/EventFields.java

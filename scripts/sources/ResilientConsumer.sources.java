@@ -19,7 +19,6 @@
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/core/cli/ClientHints.java
-//SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/TextFile.java

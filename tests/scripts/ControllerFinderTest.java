@@ -32,7 +32,7 @@ class ControllerFinderTest {
         brokers.close();
     }
 
-    private FindController.Finder finder(FindController.Listener listener) {
+    private FindController.Finder finder(FindController.Listener listener) throws Exception {
         return new FindController.Finder(brokers.clients(FindController.Clients::new), HANG_TIMEOUT_MS, listener);
     }
 
@@ -65,11 +65,8 @@ class ControllerFinderTest {
         var listener = new FindController.Listener() {
             @Override
             public void onChange(Term term) {
-                // On a busy machine, the first request may time out.
-                if (!terms.isEmpty() || !term.equals(Term.NONE)) {
-                    terms.add(term);
-                    brokers.lastFetchMs.putAll(Map.of(1, 1L, 3, 1L));
-                }
+                terms.add(term);
+                brokers.lastFetchMs.putAll(Map.of(1, 1L, 3, 1L));
             }
         };
 

@@ -183,8 +183,12 @@ class KillNodeTest {
                 quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead);
         KillNode.ImpactModel after =
                 before.without(Arrays.stream(killed).boxed().toList());
-        KillNode.Effect effect = new KillNode.Topics(
-                        topics, Map.of("a", 2, "b", 1), KillNode.MinIsrCap.CAPPED, List.of())
+        Map<String, Integer> minIsrs = Map.of("a", 2, "b", 1);
+        var partitions = topics.stream()
+                .flatMap(topic ->
+                        topic.partitions().stream().map(info -> KillNode.PartitionReplicas.of(topic.name(), info)))
+                .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), KillNode.MinIsrCap.CAPPED));
+        KillNode.Effect effect = new KillNode.Topics(partitions.toList(), List.of())
                 .effects(before, after)
                 .get(0);
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");
@@ -369,9 +373,9 @@ class KillNodeTest {
         try (ReachTest.Planted sevenAndEight = new ReachTest.Planted(ReachTest.Kind.LOST)) {
             int port = sevenAndEight.server.getLocalPort();
             assertTrue(KillNode.External.target(new Node(3, "localhost", port), "broker")
-                    .isGone("PLAINTEXT"));
+                    .isGone(new KillNode.Prober("PLAINTEXT", new KillNode.RoundTrip(0))));
             assertFalse(KillNode.External.target(new Node(7, "localhost", port), "broker")
-                    .isGone("PLAINTEXT"));
+                    .isGone(new KillNode.Prober("PLAINTEXT", new KillNode.RoundTrip(0))));
         }
     }
 }

@@ -83,7 +83,13 @@ class ReleasedHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"7785764/crash-test-ids", "7785764/crash-test-records", "61cc165/crash-test-calls", "18f7ec8/crash-test-traces"})
+    @ValueSource(
+            strings = {
+                "7785764/crash-test-ids",
+                "7785764/crash-test-records",
+                "61cc165/crash-test-calls",
+                "18f7ec8/crash-test-traces"
+            })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);
         Event stored = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));

@@ -58,6 +58,7 @@ class ResilientSenderTest {
     @TempDir
     Path directory;
 
+    private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private PlantedBrokers brokers;
     private Clients clients;
@@ -110,16 +111,17 @@ class ResilientSenderTest {
     void printsOneLineForAStallAndOneForItsEnd() throws Exception {
         Report report = report();
 
-        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO));
+        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO, List.of(1)));
         TestCluster.await("the notice", () -> err.toString().contains("watch-isr"));
-        report.onStall(new Stall(Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920)));
+        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_600), Duration.ZERO, List.of(1, 2)));
+        report.onStall(new Stall(Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920), List.of(1, 2)));
 
         assertEquals(
                 List.of(
-                        "Writes stalled: a partition acknowledged no record for at least 2.10 s. Run"
-                                + " './jbang watch-isr' to see which partitions are affected.",
-                        "The stall has ended. The longest wait was 3.30 s. The summary excludes the 2.92 s before the"
-                                + " producer's first acknowledgement."),
+                        "Writes stalled: partition 1 of t acknowledged no record for at least 2.10 s. No cause was"
+                                + " found. Run './jbang watch-isr --topic t' to follow the replicas.",
+                        "The stall has ended. The longest wait was 3.30 s. It affected partitions 1, 2 of t. The"
+                                + " summary excludes the 2.92 s before the producer's first acknowledgement."),
                 err.toString().lines().toList());
     }
 
@@ -139,7 +141,8 @@ class ResilientSenderTest {
 
     private Report report() {
         ResilientProducer command = new ResilientProducer();
-        command.output.out = TestCluster.quiet();
+        command.topic = "t";
+        command.output.out = new PrintWriter(out);
         command.output.err = new PrintWriter(err);
         return command.new Report(clients, command.settings());
     }

@@ -3,6 +3,7 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import scripts.ResilientProducer.Phase;
@@ -31,11 +32,11 @@ class StallDetectorTest {
         acknowledge(0, 10);
         gaps.sent(0, at(1_000));
 
-        assertEquals(stall(Phase.ONGOING, 2_100, 0), stalls.poll(at(3_100)));
+        assertEquals(stall(Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
         assertEquals(Optional.empty(), stalls.poll(at(3_200)));
         acknowledge(0, 3_380);
 
-        assertEquals(stall(Phase.ENDED, 2_380, 0), stalls.poll(at(9_000)));
+        assertEquals(stall(Phase.ENDED, 2_380, 0, 0), stalls.poll(at(9_000)));
         assertEquals(Duration.ofMillis(2_380), gaps.longest().get(0).length());
         assertEquals(Optional.empty(), stalls.poll(at(9_100)));
     }
@@ -49,7 +50,7 @@ class StallDetectorTest {
         acknowledge(0, 3_020);
         acknowledge(1, 3_400);
 
-        assertEquals(stall(Phase.ENDED, 3_300, 2_920), stalls.poll(at(3_450)));
+        assertEquals(stall(Phase.ENDED, 3_300, 2_920, 0, 1), stalls.poll(at(3_450)));
         assertEquals(Duration.ofMillis(380), gaps.longest().get(1).length());
     }
 
@@ -59,21 +60,22 @@ class StallDetectorTest {
         gaps.sent(2, at(0));
         acknowledge(2, 10);
         gaps.sent(0, at(1_000));
-        assertEquals(stall(Phase.ONGOING, 2_100, 0), stalls.poll(at(3_100)));
+        assertEquals(stall(Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
 
         gaps.sent(1, at(4_000));
         acknowledge(0, 5_000);
         assertEquals(Optional.empty(), stalls.poll(at(5_050)));
-        assertEquals(Optional.empty(), stalls.poll(at(6_500)));
+        assertEquals(stall(Phase.ONGOING, 2_500, 0, 0, 1), stalls.poll(at(6_500)));
 
         acknowledge(1, 7_000);
         gaps.sent(2, at(7_040));
-        assertEquals(stall(Phase.ENDED, 4_000, 0), stalls.poll(at(7_050)));
+        assertEquals(stall(Phase.ENDED, 4_000, 0, 0, 1), stalls.poll(at(7_050)));
 
-        assertEquals(stall(Phase.ONGOING, 2_060, 0), stalls.poll(at(9_100)), "A later outage is a new stall.");
+        assertEquals(stall(Phase.ONGOING, 2_060, 0, 2), stalls.poll(at(9_100)), "A later outage is a new stall.");
     }
 
-    private static Optional<Stall> stall(Phase phase, long waitMs, long excludedMs) {
-        return Optional.of(new Stall(phase, Duration.ofMillis(waitMs), Duration.ofMillis(excludedMs)));
+    private static Optional<Stall> stall(Phase phase, long waitMs, long excludedMs, Integer... partitions) {
+        return Optional.of(
+                new Stall(phase, Duration.ofMillis(waitMs), Duration.ofMillis(excludedMs), List.of(partitions)));
     }
 }

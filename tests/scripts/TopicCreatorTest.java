@@ -48,7 +48,8 @@ class TopicCreatorTest {
     private List<ReadyTopic> create(Layout layout, CreateTopic.Listener listener, String... topics) throws Exception {
         var settings = new CreateTopic.Settings(List.of(topics), layout, true, Duration.ofMinutes(1));
         try (Admin admin = brokers.clients(CreateTopic.Clients::new).admin(Map.of())) {
-            return new CreateTopic.Creator(admin, "PLAINTEXT", settings, listener).create();
+            return new CreateTopic.Creator(admin, brokers.clients(CreateTopic.Clients::new), settings, listener)
+                    .create();
         }
     }
 

@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.*;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** Tests create-topic and watch-isr, and what scripts print while the quorum is lost. */
@@ -77,6 +78,8 @@ class WatchTest {
     @Order(2)
     void aTopicWhoseCreationWasNotAcknowledgedIsNotCalledCreated() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
+        var clients =
+                Connection.of("create-topic", TestCluster.quiet(), event -> {}).clients(CreateTopic.Clients::new);
         try (Admin admin = TestCluster.admin()) {
             Admin forgetful = (Admin) Proxy.newProxyInstance(
                     WatchTest.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
@@ -86,7 +89,7 @@ class WatchTest {
                     });
             var layout = new CreateTopic.Layout(Optional.of(1), Optional.of((short) 1), List.of(), Map.of());
             var settings = new CreateTopic.Settings(List.of("unanswered"), layout, false, TestCluster.PATIENCE);
-            var ready = new CreateTopic.Creator(forgetful, "PLAINTEXT", settings, topic -> {}).create();
+            var ready = new CreateTopic.Creator(forgetful, clients, settings, topic -> {}).create();
             assertEquals(2, attempts.get());
             assertEquals(CreateTopic.Origin.UNKNOWN, ready.get(0).origin());
 
@@ -94,7 +97,7 @@ class WatchTest {
             attempts.set(0);
             var defaults = new CreateTopic.Layout(Optional.empty(), Optional.empty(), List.of(), Map.of());
             var again = new CreateTopic.Settings(List.of("unanswered"), defaults, false, TestCluster.PATIENCE);
-            var creator = new CreateTopic.Creator(forgetful, "PLAINTEXT", again, topic -> {});
+            var creator = new CreateTopic.Creator(forgetful, clients, again, topic -> {});
             String refusal =
                     assertThrows(CreateTopic.Exit.class, creator::create).getMessage();
             assertTrue(refusal.contains("the partition count is 1 instead of 8"), refusal);

@@ -3,23 +3,23 @@ package scripts.lib.analysis.report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.apache.kafka.common.Node;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
-import scripts.lib.core.cli.ClusterNodes;
 
 /**
- * The dashboard's figures and its table of topics. A null value is shown as unknown.
+ * The dashboard's headline, figures and table of topics. The page only displays them, and shows a null value as
+ * unknown.
  *
  * @param controller the active controller, or -1 if there is none or if the cluster doesn't reveal it
  * @param leaderless whether the quorum is known to have no leader
  * @param outdated whether the leaders and ISRs are only the last known ones
+ * @param notes the progress of recoveries, and anything that is unknown
+ * @param topics the topics, worst first
  */
 public record ClusterOverview(
         long brokersOnline,
@@ -28,85 +28,159 @@ public record ClusterOverview(
         boolean leaderless,
         boolean outdated,
         WatchIsr.ReplicaCounts total,
+        String severity,
+        List<Message> headline,
+        List<Message> notes,
         List<Topic> topics) {
+    /** The report's messages that start with this prefix translate the sentences of watch-isr. */
+    private static final String MESSAGE_PREFIX = "web.finding.";
 
-    public record Topic(String name, Integer minIsr, List<Partition> partitions) {}
+    public record Message(String key, List<Object> arguments) {
+        public static List<Message> of(List<WatchIsr.Finding> findings) {
+            return findings.stream()
+                    .map(finding ->
+                            new Message(MESSAGE_PREFIX + finding.sentence().key(), finding.arguments()))
+                    .toList();
+        }
+    }
 
+    /**
+     * @param state the state of the worst partition
+     * @param minIsr the highest effective min ISR of the partitions
+     * @param partitions the partitions, worst first
+     */
+    public record Topic(
+            String name,
+            State state,
+            List<Integer> replicationFactors,
+            Integer minIsr,
+            int outOfSync,
+            List<Partition> partitions) {}
+
+    /** @param leader the leader's ID, or -1 if there is none */
     public record Partition(
-            int id, Integer leader, List<Integer> replicas, List<Integer> inSync, Long records, Long bytes) {}
+            int id,
+            State state,
+            Integer leader,
+            List<Integer> replicas,
+            List<Integer> adding,
+            List<Integer> inSync,
+            Long records,
+            Long bytes) {}
+
+    public record State(String name, boolean blocksWrites) {
+        static State of(WatchIsr.PartitionState state) {
+            return new State(state.toString(), state.blocksWrites());
+        }
+    }
 
     private static final Duration MAX_METADATA_AGE = Duration.ofSeconds(5);
 
     /** @param metadataAge the time since a broker last described the topics */
     static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDetails details) {
-        // Before Kafka 4.0, a fenced broker appears only in the lists of replicas.
-        Set<Integer> brokers = new HashSet<>(seen.nodes().keySet());
-        brokers.removeAll(seen.controllers());
-        seen.partitions().forEach(partition -> brokers.addAll(ClusterNodes.ids(partition.replicas())));
-
         // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
-        long online = seen.brokers().stream().filter(id -> responds(seen, id)).count();
+        long online = seen.brokers().stream().filter(seen::responds).count();
         boolean isLeaderless = seen.quorum().isLeaderless();
-        boolean isOutdated =
-                isLeaderless || online < seen.brokers().size() || metadataAge.compareTo(MAX_METADATA_AGE) > 0;
+        boolean isOutdated = isLeaderless
+                || online < seen.brokers().size()
+                || metadataAge.compareTo(MAX_METADATA_AGE.plus(seen.watched().pause())) > 0;
 
+        var findings = new WatchIsr.Findings(seen);
+        List<Topic> topics = topicsOf(seen, details);
         return new ClusterOverview(
                 online,
-                brokers.size(),
+                seen.allBrokers().size(),
                 seen.controller(),
                 isLeaderless,
                 isOutdated,
                 seen.total(),
-                topicsOf(seen, details));
+                severityOf(seen, findings),
+                Message.of(findings.headline()),
+                Message.of(findings.notes()),
+                topics);
+    }
+
+    /** Returns the headline's CSS class. A reassignment alone isn't a problem. */
+    private static String severityOf(WatchIsr.Snapshot seen, WatchIsr.Findings findings) {
+        if (!seen.alive()
+                || seen.affected().stream()
+                        .anyMatch(partition -> partition.state().blocksWrites())) {
+            return "fail";
+        }
+        boolean isHealthy =
+                findings.headline().stream().allMatch(finding -> finding.sentence() == WatchIsr.Sentence.REASSIGNED);
+        return isHealthy ? "pass" : "incomplete";
     }
 
     /** Leaves out the partitions whose leader is missing or down, because a request for them would only time out. */
     static Map<TopicPartition, Integer> respondingLeaders(WatchIsr.Snapshot seen) {
         Map<TopicPartition, Integer> leaders = new HashMap<>();
-        seen.topics().forEach((topic, partitions) -> {
-            for (TopicPartitionInfo partition : partitions) {
-                Integer leader = leaderOf(partition);
-                if (leader != null && responds(seen, leader)) {
-                    leaders.put(new TopicPartition(topic, partition.partition()), leader);
-                }
+        for (WatchIsr.PartitionReplicas partition : seen.watched().partitions()) {
+            if (hasRespondingLeader(partition, seen)) {
+                leaders.put(partition.partition(), partition.leader());
             }
-        });
+        }
         return leaders;
     }
 
+    private static boolean hasRespondingLeader(WatchIsr.PartitionReplicas partition, WatchIsr.Snapshot seen) {
+        return partition.leader() >= 0 && seen.responds(partition.leader());
+    }
+
     private static List<Topic> topicsOf(WatchIsr.Snapshot seen, TopicDetails details) {
-        Set<TopicPartition> measurable = respondingLeaders(seen).keySet();
+        Map<WatchIsr.PartitionReplicas, WatchIsr.PartitionState> states = new LinkedHashMap<>();
+        seen.affected().forEach(partition -> states.put(partition.replicas(), partition.state()));
+        seen.watched()
+                .partitions()
+                .forEach(partition -> states.putIfAbsent(partition, WatchIsr.PartitionState.HEALTHY));
+        var byTopic = states.keySet().stream().collect(Collectors.groupingBy(WatchIsr.PartitionReplicas::topic));
 
         List<Topic> topics = new ArrayList<>();
-        seen.topics().forEach((name, partitions) -> {
+        for (String name : seen.topicsWorstFirst()) {
             List<Partition> rows = new ArrayList<>();
-            for (TopicPartitionInfo partition : partitions) {
-                var key = new TopicPartition(name, partition.partition());
-                TopicDetails known = measurable.contains(key) ? details : TopicDetails.UNKNOWN;
-                rows.add(new Partition(
-                        key.partition(),
-                        leaderOf(partition),
-                        ClusterNodes.ids(partition.replicas()),
-                        ClusterNodes.ids(partition.isr()),
-                        known.records().get(key),
-                        known.bytes().get(key)));
+            for (WatchIsr.PartitionReplicas partition : byTopic.getOrDefault(name, List.of())) {
+                TopicDetails known = hasRespondingLeader(partition, seen) ? details : TopicDetails.UNKNOWN;
+                rows.add(partitionRow(partition, State.of(states.get(partition)), known));
             }
 
             // The lab watches its topics before it creates them.
             if (!rows.isEmpty()) {
-                topics.add(new Topic(name, details.minIsrs().get(name), rows));
+                topics.add(topicRow(name, byTopic.get(name), rows));
             }
-        });
+        }
         return topics;
     }
 
-    /** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
-    private static boolean responds(WatchIsr.Snapshot seen, int nodeId) {
-        return seen.nodes().getOrDefault(nodeId, WatchIsr.Port.ANSWERS) == WatchIsr.Port.ANSWERS;
+    private static Topic topicRow(String name, List<WatchIsr.PartitionReplicas> partitions, List<Partition> rows) {
+        var factors = partitions.stream()
+                .map(WatchIsr.PartitionReplicas::replicationFactor)
+                .distinct()
+                .sorted();
+        int minIsr = partitions.stream()
+                .mapToInt(WatchIsr.PartitionReplicas::minIsr)
+                .max()
+                .orElseThrow();
+        var counts = WatchIsr.ReplicaCounts.of(partitions);
+        return new Topic(
+                name,
+                rows.get(0).state(),
+                factors.toList(),
+                minIsr == WatchIsr.PartitionReplicas.UNKNOWN_MIN_ISR ? null : minIsr,
+                counts.replicas() - counts.inSync(),
+                rows);
     }
 
-    private static Integer leaderOf(TopicPartitionInfo partition) {
-        Node leader = partition.leader();
-        return leader == null || leader.isEmpty() ? null : leader.id();
+    private static Partition partitionRow(WatchIsr.PartitionReplicas partition, State state, TopicDetails details) {
+        TopicPartition key = partition.partition();
+        boolean isLeaderHidden = partition.leader() < 0 && partition.isOnline();
+        return new Partition(
+                key.partition(),
+                state,
+                isLeaderHidden ? null : partition.leader(),
+                partition.replicas(),
+                partition.adding(),
+                partition.isr(),
+                details.records().get(key),
+                details.bytes().get(key));
     }
 }

@@ -146,7 +146,7 @@ public final class ClusterView {
         long answering = voters.stream()
                 .filter(id -> seen.nodes().get(id) == WatchIsr.Port.ANSWERS)
                 .count();
-        boolean hasNoMajority = seen.controller() < 0 && answering * 2 <= voters.size();
+        boolean hasNoMajority = seen.quorum().isLeaderless() && answering * 2 <= voters.size();
         boolean isLost = !seen.alive() || hasNoMajority;
         boolean isFrozen = isLost && seen.quorum().isLeaderless();
         cluster.put("voters", voters.size());

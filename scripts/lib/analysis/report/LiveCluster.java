@@ -13,10 +13,12 @@ import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ConnectedAdmin;
+import scripts.lib.core.cli.RoundTrip;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
-    private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1_500);
+    private static final int QUORUM_TIMEOUT_MS = 1_500;
     private static final long QUORUM_POLL_INTERVAL_MS = 500;
     private static final int TOPIC_TIMEOUT_MS = 5_000;
     private static final long TOPIC_POLL_INTERVAL_MS = 2_000;
@@ -93,7 +95,7 @@ public final class LiveCluster {
     }
 
     /**
-     * Polls the topics' settings, offsets and sizes. It returns when a node changes its state, so that the caller
+     * Polls the topics' offsets and sizes. It returns when a node changes its state, so that the caller
      * starts over with a client that doesn't wait for a former leader.
      */
     public void watchTopics(Clients clients) throws InterruptedException {
@@ -102,10 +104,14 @@ public final class LiveCluster {
             return;
         }
 
-        try (Admin admin = clients.adminAt("bootstrap.servers", clients.usableAddresses(), TOPIC_TIMEOUT_MS)) {
+        // Like the pause, the timeout grows by a millisecond for each partition.
+        String addresses = clients.usableAddresses();
+        int timeoutMs = clients.measureRoundTrip()
+                .forHandshakeMs(TOPIC_TIMEOUT_MS + first.total().partitions());
+        try (Admin admin = clients.adminAt("bootstrap.servers", addresses, timeoutMs)) {
             for (WatchIsr.Snapshot seen = first; hasSameNodes(seen, first); seen = latest) {
                 var leaders = ClusterOverview.respondingLeaders(seen);
-                view.topicDetails(TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
+                view.topicDetails(TopicDetails.fetch(admin, leaders));
 
                 // The requests cost a large cluster more, so the pause grows by a millisecond for each partition.
                 Thread.sleep(TOPIC_POLL_INTERVAL_MS + leaders.size());
@@ -121,12 +127,16 @@ public final class LiveCluster {
     }
 
     /** Polls the state of the voters, and returns when the quorum is lost. */
-    public void watchVoters(Admin admin) throws Exception {
-        Optional<QuorumInfo> quorum = FindController.Finder.describeQuorum(admin, QUORUM_TIMEOUT.toMillis());
-        while (quorum.isPresent()) {
-            view.voters(quorum.get());
-            Thread.sleep(QUORUM_POLL_INTERVAL_MS);
-            quorum = FindController.Finder.describeQuorum(admin, QUORUM_TIMEOUT.toMillis());
+    public void watchVoters(Clients clients) throws Exception {
+        RoundTrip roundTrip = clients.measureRoundTrip();
+        int timeoutMs = roundTrip.forRequestMs(QUORUM_TIMEOUT_MS);
+        try (ConnectedAdmin client = clients.connectAdmin(roundTrip)) {
+            Optional<QuorumInfo> quorum = FindController.Finder.describeQuorum(client.admin(), timeoutMs);
+            while (quorum.isPresent()) {
+                view.voters(quorum.get());
+                Thread.sleep(QUORUM_POLL_INTERVAL_MS);
+                quorum = FindController.Finder.describeQuorum(client.admin(), timeoutMs);
+            }
         }
     }
 }

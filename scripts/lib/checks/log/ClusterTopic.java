@@ -15,7 +15,7 @@ record ClusterTopic(Cli.Common common, Admin admin, TopicQuery query, LogEnds lo
     /** @param expectedId the ID that the topic had when it was written, or null if it is unknown */
     static ClusterTopic of(Cli.Common common, Admin admin, String name, String expectedId) {
         TopicQuery query = new TopicQuery(admin, name, expectedId);
-        LogEnds logEnds = new LogEnds(admin, query, common.options.timeout, common.protocol());
+        LogEnds logEnds = new LogEnds(admin, query, common.clients());
         return new ClusterTopic(common, admin, query, logEnds);
     }
 

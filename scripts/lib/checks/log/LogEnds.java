@@ -1,13 +1,14 @@
 package scripts.lib.checks.log;
 
-import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.RoundTrip;
 
 /**
  * Looks at where partitions end whose acknowledged offsets could not all be reached: twice, since a high watermark that
@@ -19,18 +20,21 @@ final class LogEnds {
 
     private final Admin admin;
     private final TopicQuery topic;
-    private final String securityProtocol;
+    private final Clients clients;
     /** Nothing has moved for this long when the first look is taken. */
     private final long quietNanos;
 
     private Map<TopicPartition, End> first = Map.of();
     private long lastMovement;
 
-    LogEnds(Admin admin, TopicQuery topic, Duration timeout, String securityProtocol) {
+    /** Most checks never look at the ends, so this is measured at the first look. */
+    private RoundTrip roundTrip;
+
+    LogEnds(Admin admin, TopicQuery topic, Clients clients) {
         this.admin = admin;
-        this.securityProtocol = securityProtocol;
+        this.clients = clients;
         this.topic = topic;
-        quietNanos = Math.min(1_000_000_000, timeout.toNanos() / 3);
+        quietNanos = Math.min(1_000_000_000, clients.timeout().toNanos() / 3);
     }
 
     /** Returns the log end offsets of the partitions whose replicas are all in sync and respond. */
@@ -39,7 +43,7 @@ final class LogEnds {
         Map<TopicPartition, List<Node>> replicas = new HashMap<>();
         try {
             requireQuorum();
-            topic.describe(new DescribeTopicsOptions().timeoutMs(ANSWER_TIMEOUT_MS))
+            topic.describe(new DescribeTopicsOptions().timeoutMs(responseTimeoutMs()))
                     .forEach((partition, info) -> {
                         boolean isHealthy = info.isr().size() == info.replicas().size()
                                 && info.isr().stream().noneMatch(Node::isEmpty);
@@ -50,7 +54,7 @@ final class LogEnds {
         } catch (ExecutionException | ApiException notAnswered) {
             return Map.of();
         }
-        return ReplicaEnds.fetch(replicas, clientSettings);
+        return ReplicaEnds.fetch(replicas, clientSettings, responseTimeoutMs());
     }
 
     /** Takes the first look, when nothing has moved for a while; another one if something has since. */
@@ -81,11 +85,11 @@ final class LogEnds {
         partitions.forEach(p -> ends.put(p, End.UNKNOWN));
         try {
             requireQuorum();
-            ListOffsetsOptions soon = new ListOffsetsOptions().timeoutMs(ANSWER_TIMEOUT_MS);
+            ListOffsetsOptions soon = new ListOffsetsOptions().timeoutMs(responseTimeoutMs());
             Map<TopicPartition, Long> highWatermarks =
                     TopicQuery.answers(topic.ask(partitions, OffsetSpec.latest(), soon), partitions);
             Map<Node, Boolean> alive = new HashMap<>();
-            topic.describe(new DescribeTopicsOptions().timeoutMs(ANSWER_TIMEOUT_MS))
+            topic.describe(new DescribeTopicsOptions().timeoutMs(responseTimeoutMs()))
                     .forEach((p, info) -> {
                         info.isr().forEach(node -> alive.computeIfAbsent(node, this::answers));
                         int inSync =
@@ -101,12 +105,21 @@ final class LogEnds {
 
     /** Asks the quorum: without it, the ISRs are what they were when it was lost. */
     private void requireQuorum() throws Exception {
-        DescribeMetadataQuorumOptions soon = new DescribeMetadataQuorumOptions().timeoutMs(ANSWER_TIMEOUT_MS);
+        DescribeMetadataQuorumOptions soon = new DescribeMetadataQuorumOptions().timeoutMs(responseTimeoutMs());
         admin.describeMetadataQuorum(soon).quorumInfo().get();
     }
 
+    private int responseTimeoutMs() throws InterruptedException {
+        if (roundTrip == null) {
+            roundTrip = clients.measureRoundTrip();
+        }
+        return roundTrip.forHandshakeMs(ANSWER_TIMEOUT_MS);
+    }
+
     private boolean answers(Node node) {
-        return !node.isEmpty() && Endpoint.answers(node.host(), node.port(), NODE_TIMEOUT_MS, securityProtocol);
+        return !node.isEmpty()
+                && Endpoint.answers(
+                        node.host(), node.port(), roundTrip.forRequestMs(NODE_TIMEOUT_MS), clients.protocol());
     }
 
     /**

@@ -21,12 +21,12 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  * replicated yet. No record that was acknowledged earlier can therefore lie beyond it, unless the record is lost.
  */
 final class ReplicaEnds {
-    private static final int TIMEOUT_MS = 3000;
 
     private ReplicaEnds() {}
 
     /** Returns the highest log end offset of each partition, and omits a partition if one of its replicas is silent. */
-    static Map<TopicPartition, Long> fetch(Map<TopicPartition, List<Node>> replicas, Properties clientSettings) {
+    static Map<TopicPartition, Long> fetch(
+            Map<TopicPartition, List<Node>> replicas, Properties clientSettings, int timeoutMs) {
         Map<Node, List<TopicPartition>> partitionsByNode = new HashMap<>();
         replicas.forEach((partition, nodes) -> nodes.forEach(node ->
                 partitionsByNode.computeIfAbsent(node, key -> new ArrayList<>()).add(partition)));
@@ -34,7 +34,7 @@ final class ReplicaEnds {
         Map<TopicPartition, Long> highest = new HashMap<>();
         Set<TopicPartition> unknown = new HashSet<>();
         partitionsByNode.forEach((node, partitions) -> {
-            Map<TopicPartition, Long> ends = ask(node, partitions, clientSettings);
+            Map<TopicPartition, Long> ends = ask(node, partitions, clientSettings, timeoutMs);
             ends.forEach((partition, end) -> highest.merge(partition, end, Math::max));
             partitions.stream()
                     .filter(partition -> !ends.containsKey(partition))
@@ -46,7 +46,7 @@ final class ReplicaEnds {
     }
 
     private static Map<TopicPartition, Long> ask(
-            Node node, List<TopicPartition> partitions, Properties clientSettings) {
+            Node node, List<TopicPartition> partitions, Properties clientSettings, int timeoutMs) {
         Map<TopicPartition, ListOffsetsPartition> wanted = new HashMap<>();
         for (TopicPartition partition : partitions) {
             wanted.put(
@@ -62,7 +62,7 @@ final class ReplicaEnds {
                 .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(wanted));
 
         Map<TopicPartition, Long> ends = new HashMap<>();
-        try (NodeConnection connection = new NodeConnection(node, clientSettings, "kraft-lab-check", TIMEOUT_MS)) {
+        try (NodeConnection connection = new NodeConnection(node, clientSettings, "kraft-lab-check", timeoutMs)) {
             for (var topic : ((ListOffsetsResponse) connection.ask(request)).topics()) {
                 for (var partition : topic.partitions()) {
                     if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {

@@ -1,7 +1,5 @@
 package scripts.lib.cluster.health;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,9 +7,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
+import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ImpactModel;
 import scripts.lib.core.cli.ImpactModel.LinkFaults;
+import scripts.lib.core.cli.PartitionReplicas;
+import scripts.lib.core.cli.PartitionState;
 
 /**
  * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.
@@ -75,24 +76,8 @@ public record ClusterHealth(
     }
 
     /** Returns the unhealthy partitions, with the most severe first. */
-    List<PartitionProblem> partitionProblems() {
-        Set<Integer> down = downBrokers();
-        Set<Integer> withDiskProblem = nodesWithProblem(Kind::isDiskProblem);
-
-        List<PartitionProblem> problems = new ArrayList<>();
-        for (PartitionReplicas partition : partitions) {
-            PartitionState state = partition.state(down, !quorum.isLost());
-            if (state != PartitionState.HEALTHY) {
-                String advice = advice(partition, state, down, withDiskProblem);
-                problems.add(new PartitionProblem(
-                        partition, state, partition.liveIsr(down), partition.missing(down), advice));
-            }
-        }
-
-        problems.sort(Comparator.comparing(PartitionProblem::state)
-                .thenComparing(PartitionProblem::topic)
-                .thenComparing(PartitionProblem::partition));
-        return problems;
+    List<AffectedPartition> partitionProblems() {
+        return AffectedPartition.worstFirst(partitions, downBrokers(), !quorum.isLost());
     }
 
     /** Returns true if there is a problem in the part of the cluster that could be checked. */
@@ -118,9 +103,11 @@ public record ClusterHealth(
         return isFullyChecked() ? Cli.OK : Cli.INCOMPLETE;
     }
 
-    private String advice(
-            PartitionReplicas partition, PartitionState state, Set<Integer> down, Set<Integer> withDiskProblem) {
-        boolean hasLeader = state != PartitionState.NO_LEADER;
+    /** Returns the suggested fix, such as "start node 2". */
+    String advice(AffectedPartition problem) {
+        PartitionReplicas partition = problem.replicas();
+        Set<Integer> down = downBrokers();
+        boolean hasLeader = problem.state() != PartitionState.NO_LEADER;
         if (hasLeader && partition.minIsr() > partition.replicas().size()) {
             return "lower min.insync.replicas, or add replicas";
         }
@@ -142,8 +129,9 @@ public record ClusterHealth(
             return "start a voter";
         }
 
-        List<Integer> neededWithDiskProblem =
-                needed.stream().filter(withDiskProblem::contains).toList();
+        List<Integer> neededWithDiskProblem = needed.stream()
+                .filter(nodesWithProblem(Kind::isDiskProblem)::contains)
+                .toList();
         if (!neededWithDiskProblem.isEmpty()) {
             return "see to the disk of node " + HealthText.joinIds(neededWithDiskProblem);
         }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.events.EventFields;
 
 /** Builds the {@code health} event. Unlike the text output, the event lists every unhealthy node and partition. */
@@ -12,11 +13,12 @@ public final class HealthEvent {
 
     public static Map<String, Object> fields(ClusterHealth health, Optional<RestartForecast> restart) {
         QuorumHealth quorum = health.quorum();
-        List<PartitionProblem> partitionProblems = health.partitionProblems();
+        List<AffectedPartition> partitionProblems = health.partitionProblems();
         List<EventFields> nodeEntries =
                 health.nodeProblems().stream().map(HealthEvent::nodeFields).toList();
-        List<EventFields> partitionEntries =
-                partitionProblems.stream().map(HealthEvent::partitionFields).toList();
+        List<EventFields> partitionEntries = partitionProblems.stream()
+                .map(problem -> partitionFields(problem, health))
+                .toList();
         List<EventFields> topicEntries =
                 health.blockedTopics().stream().map(HealthEvent::topicFields).toList();
         List<String> unchecked =
@@ -65,16 +67,10 @@ public final class HealthEvent {
                 .with("help", blocked.advice());
     }
 
-    private static EventFields partitionFields(PartitionProblem problem) {
-        return new EventFields()
-                .with("topic", problem.topic())
-                .with("partition", problem.partition())
-                .with("state", problem.state().toString())
-                .with("leader", problem.replicas().leader())
-                .with("isr", problem.liveIsr())
-                .with("missing", problem.missing())
-                .with("minIsr", problem.replicas().minIsr())
-                .with("help", problem.advice());
+    private static EventFields partitionFields(AffectedPartition problem, ClusterHealth health) {
+        EventFields fields = new EventFields();
+        problem.eventFields().forEach(fields::with);
+        return fields.with("help", health.advice(problem));
     }
 
     private static EventFields restartFields(RestartForecast forecast) {

@@ -150,7 +150,8 @@ public final class HealthQuery {
                         || partition.liveIsr(down).size() < partition.replicas().size()
                         || nodeToRestart.isPresent(),
                 cap,
-                nodeToRestart.isPresent() ? serving : List.of());
+                nodeToRestart.isPresent() ? serving : List.of(),
+                connection.totalTimeoutMs());
         unchecked.addAll(partitions.unchecked());
     }
 

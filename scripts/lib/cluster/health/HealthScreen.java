@@ -3,7 +3,9 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.PartitionState;
 
 /** Formats a cluster's health as text that fits on one screen, regardless of the cluster's size. */
 public final class HealthScreen {
@@ -11,7 +13,7 @@ public final class HealthScreen {
     private static final List<String> NODE_HEADER = List.of("NODE", "STATE", "WHERE", "WHAT HELPS");
 
     private final ClusterHealth health;
-    private final List<PartitionProblem> partitionProblems;
+    private final List<AffectedPartition> partitionProblems;
 
     public HealthScreen(ClusterHealth health) {
         this.health = health;
@@ -26,7 +28,7 @@ public final class HealthScreen {
 
         if (health.hasProblems()) {
             addSection(lines, nodeTable(width));
-            addSection(lines, PartitionTable.lines(partitionProblems, width));
+            addSection(lines, PartitionTable.lines(partitionProblems, health, width));
             addSection(lines, footer());
         }
         return lines;
@@ -65,7 +67,7 @@ public final class HealthScreen {
         List<String> lines = new ArrayList<>();
         int healthyCount = health.partitions().size() - partitionProblems.size();
         if (healthyCount > 0 && !partitionProblems.isEmpty()) {
-            lines.add(PartitionState.HEALTHY.describe(healthyCount) + ".");
+            lines.add(HealthText.partitionsIn(PartitionState.HEALTHY, healthyCount) + ".");
         }
 
         if (health.reassignmentCount() > 0) {

@@ -2,27 +2,26 @@ package scripts.lib.cluster.health;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import scripts.lib.core.cli.AffectedPartition;
+import scripts.lib.core.cli.PartitionState;
 
 /**
  * Summarizes a cluster's health in one line. Problems that affect clients come first, then their causes, and then
  * the partitions that are only at risk.
  */
 final class HealthSummary {
-    private static final EnumSet<PartitionState> AFFECTING_CLIENTS =
-            EnumSet.of(PartitionState.NO_LEADER, PartitionState.UNDER_MIN_ISR);
-
     private final ClusterHealth health;
     private final Map<PartitionState, Integer> partitionCounts = new EnumMap<>(PartitionState.class);
 
-    HealthSummary(ClusterHealth health, List<PartitionProblem> partitionProblems) {
+    HealthSummary(ClusterHealth health, List<AffectedPartition> partitionProblems) {
         this.health = health;
-        for (PartitionProblem problem : partitionProblems) {
+        for (AffectedPartition problem : partitionProblems) {
             partitionCounts.merge(problem.state(), 1, Integer::sum);
         }
     }
@@ -39,7 +38,7 @@ final class HealthSummary {
         if (health.quorum().isLost()) {
             clauses.add(health.quorum().lossMessage());
         }
-        clauses.addAll(partitionClauses(AFFECTING_CLIENTS));
+        clauses.addAll(partitionClauses(PartitionState::blocksWrites));
         for (BlockedTopic blocked : health.blockedTopics()) {
             clauses.add(blocked.describe());
         }
@@ -49,7 +48,7 @@ final class HealthSummary {
         if (!health.unexplainedCuts().isEmpty()) {
             clauses.add("these links are cut: " + String.join(", ", health.unexplainedCuts()));
         }
-        clauses.addAll(partitionClauses(EnumSet.complementOf(AFFECTING_CLIENTS)));
+        clauses.addAll(partitionClauses(state -> !state.blocksWrites()));
 
         return String.join(" ", clauses.stream().map(HealthSummary::toSentence).toList());
     }
@@ -58,12 +57,12 @@ final class HealthSummary {
         return clause.substring(0, 1).toUpperCase(Locale.ROOT) + clause.substring(1) + ".";
     }
 
-    private List<String> partitionClauses(Set<PartitionState> states) {
+    private List<String> partitionClauses(Predicate<PartitionState> isSelected) {
         // The metadata stops changing when the quorum is lost, so the partition states may be stale.
         String caveat = health.quorum().isLost() ? "according to the last known metadata, " : "";
-        return states.stream()
-                .filter(partitionCounts::containsKey)
-                .map(state -> caveat + state.describe(partitionCounts.get(state)))
+        return partitionCounts.keySet().stream()
+                .filter(isSelected)
+                .map(state -> caveat + HealthText.partitionsIn(state, partitionCounts.get(state)))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import scripts.lib.core.cli.PartitionState;
 
 /** Formats the counts and node IDs in the output of the health command. */
 final class HealthText {
@@ -14,6 +15,21 @@ final class HealthText {
     /** Returns a count followed by its noun, such as "1 topic" or "1,200 topics". */
     static String count(long number, String noun) {
         return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+    }
+
+    /** Returns a clause such as "1 partition has no leader". */
+    static String partitionsIn(PartitionState state, int partitionCount) {
+        String is = partitionCount == 1 ? " is " : " are ";
+        String has = partitionCount == 1 ? " has " : " have ";
+        String predicate = switch (state) {
+            case NO_LEADER -> has + "no leader";
+            case UNDER_MIN_ISR -> is + "under min ISR, so writes with acks=all fail";
+            case ONE_COPY_LEFT -> has + "only one in-sync replica left";
+            case AT_MIN_ISR -> is + "at min ISR";
+            case UNDER_REPLICATED -> is + "under-replicated";
+            case HEALTHY -> is + "healthy";
+        };
+        return count(partitionCount, "partition") + predicate;
     }
 
     static String reassignments(long partitionCount) {

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import scripts.lib.cluster.health.BrokerProbe.Response;
 import scripts.lib.cluster.health.NodeProblem.Kind;
+import scripts.lib.core.cli.PartitionReplicas;
 
 /**
  * Derives the state of each broker and each voter from the evidence. The two roles of a combined node are diagnosed

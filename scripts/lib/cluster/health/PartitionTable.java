@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
 
 /**
@@ -21,12 +22,12 @@ final class PartitionTable {
 
     private PartitionTable() {}
 
-    static List<String> lines(List<PartitionProblem> problems, int width) {
+    static List<String> lines(List<AffectedPartition> problems, ClusterHealth health, int width) {
         if (problems.isEmpty()) {
             return List.of();
         }
 
-        List<List<PartitionProblem>> groups = groupBy(problems, PartitionTable::sharedColumns);
+        List<List<AffectedPartition>> groups = groupBy(problems, PartitionTable::sharedColumns);
         if (groups.size() > MAX_ROWS) {
             groups = groupBy(problems, problem -> List.of(problem.topic(), problem.state()));
         }
@@ -34,8 +35,8 @@ final class PartitionTable {
 
         List<List<String>> rows = new ArrayList<>();
         rows.add(HEADER);
-        for (List<PartitionProblem> group : groups.subList(0, shownCount)) {
-            rows.add(row(group));
+        for (List<AffectedPartition> group : groups.subList(0, shownCount)) {
+            rows.add(row(group, health));
         }
 
         List<String> lines = new ArrayList<>(AdviceTable.lines(rows, width));
@@ -45,18 +46,18 @@ final class PartitionTable {
         return lines;
     }
 
-    private static List<Object> sharedColumns(PartitionProblem problem) {
+    private static List<Object> sharedColumns(AffectedPartition problem) {
         return List.of(
                 problem.topic(), problem.state(), problem.replicas().leader(), problem.liveIsr(), problem.missing());
     }
 
     /** Groups the problems by a key. The most severe state comes first and, within a state, the largest group. */
-    private static List<List<PartitionProblem>> groupBy(
-            List<PartitionProblem> problems, Function<PartitionProblem, List<Object>> key) {
-        Map<List<Object>, List<PartitionProblem>> groups =
+    private static List<List<AffectedPartition>> groupBy(
+            List<AffectedPartition> problems, Function<AffectedPartition, List<Object>> key) {
+        Map<List<Object>, List<AffectedPartition>> groups =
                 problems.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
 
-        Comparator<List<PartitionProblem>> bySeverity =
+        Comparator<List<AffectedPartition>> bySeverity =
                 Comparator.comparing(group -> group.get(0).state());
         return groups.values().stream()
                 .sorted(bySeverity.thenComparing(group -> -group.size()))
@@ -64,8 +65,8 @@ final class PartitionTable {
     }
 
     /** The row shows the columns of the group's first partition, so it names only the partitions that match them. */
-    private static List<String> row(List<PartitionProblem> group) {
-        PartitionProblem first = group.get(0);
+    private static List<String> row(List<AffectedPartition> group, ClusterHealth health) {
+        AffectedPartition first = group.get(0);
         List<String> numbers = group.stream()
                 .filter(problem -> sharedColumns(problem).equals(sharedColumns(first)))
                 .limit(MAX_PARTITION_NUMBERS_PER_ROW)
@@ -81,13 +82,13 @@ final class PartitionTable {
                 leader < 0 ? "none" : String.valueOf(leader),
                 HealthText.joinIds(first.liveIsr()),
                 HealthText.joinIds(first.missing()),
-                first.advice());
+                health.advice(first));
     }
 
-    private static String describeOmitted(List<List<PartitionProblem>> groups) {
-        List<PartitionProblem> omitted = groups.stream().flatMap(List::stream).toList();
+    private static String describeOmitted(List<List<AffectedPartition>> groups) {
+        List<AffectedPartition> omitted = groups.stream().flatMap(List::stream).toList();
         long topicCount =
-                omitted.stream().map(PartitionProblem::topic).distinct().count();
+                omitted.stream().map(AffectedPartition::topic).distinct().count();
         return "... and " + HealthText.count(omitted.size(), "partition") + " in "
                 + HealthText.count(topicCount, "topic") + " (use --json to list them all)";
     }

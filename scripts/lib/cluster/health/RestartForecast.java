@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ImpactModel;
+import scripts.lib.core.cli.PartitionReplicas;
 
 /**
  * Predicts the impact of restarting a node. The node's voter and its broker are evaluated separately, because one can

@@ -1,8 +1,6 @@
 package scripts.lib.cluster.health;
 
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +11,6 @@ import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
-import scripts.lib.core.cli.MinIsrSetting;
 
 /**
  * The facts about topics that the metadata lacks. A value is missing if its request failed or wasn't authorized.
@@ -22,36 +18,16 @@ import scripts.lib.core.cli.MinIsrSetting;
  * @param records the high watermark minus the first offset, which also counts transaction markers and compacted records
  * @param bytes the size of the leader's replica
  */
-public record TopicDetails(
-        Map<String, Integer> minIsrs, Map<TopicPartition, Long> records, Map<TopicPartition, Long> bytes) {
-    public static final TopicDetails UNKNOWN = new TopicDetails(Map.of(), Map.of(), Map.of());
+public record TopicDetails(Map<TopicPartition, Long> records, Map<TopicPartition, Long> bytes) {
+    public static final TopicDetails UNKNOWN = new TopicDetails(Map.of(), Map.of());
 
     /**
      * Each request covers all topics, so only the number of brokers determines the number of requests.
      *
      * @param leaders the partitions to measure, each with the ID of its leader
      */
-    public static TopicDetails fetch(Admin admin, Collection<String> topics, Map<TopicPartition, Integer> leaders)
-            throws InterruptedException {
-        return new TopicDetails(
-                fetchMinIsrs(admin, topics), countRecords(admin, leaders.keySet()), fetchSizes(admin, leaders));
-    }
-
-    private static Map<String, Integer> fetchMinIsrs(Admin admin, Collection<String> topics)
-            throws InterruptedException {
-        List<ConfigResource> resources = topics.stream()
-                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .toList();
-
-        Map<String, Integer> minIsrs = new HashMap<>();
-        for (var response : admin.describeConfigs(resources).values().entrySet()) {
-            var settings = await(response.getValue());
-            if (settings.isPresent()) {
-                String topic = response.getKey().name();
-                MinIsrSetting.of(settings.get()).ifPresent(minIsr -> minIsrs.put(topic, minIsr));
-            }
-        }
-        return minIsrs;
+    public static TopicDetails fetch(Admin admin, Map<TopicPartition, Integer> leaders) throws InterruptedException {
+        return new TopicDetails(countRecords(admin, leaders.keySet()), fetchSizes(admin, leaders));
     }
 
     private static Map<TopicPartition, Long> countRecords(Admin admin, Set<TopicPartition> partitions)

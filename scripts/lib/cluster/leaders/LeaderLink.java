@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.NetworkClients;
+import scripts.lib.core.cli.RoundTrip;
 
 /**
  * A connection to a node, with one request at a time: for the leader of the quorum, or for a broker's metadata. Not an
@@ -25,9 +26,11 @@ final class LeaderLink {
 
     private static final Map<String, String> RECONNECTING = Map.of(
             "reconnect.backoff.ms", "100",
-            "reconnect.backoff.max.ms", "100",
-            "socket.connection.setup.timeout.ms", "2000", // a host that is gone, as in Docker, refuses nothing
-            "socket.connection.setup.timeout.max.ms", "2000");
+            "reconnect.backoff.max.ms", "100");
+
+    /** A host that is gone, as in Docker, doesn't refuse a connection. */
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+
     private static final TopicPartition METADATA_LOG = new TopicPartition("__cluster_metadata", 0);
     private static final AtomicInteger CONNECTIONS = new AtomicInteger();
 
@@ -50,6 +53,8 @@ final class LeaderLink {
     interface Owner {
         /** Returns the topics to ask for; empty: all. */
         Collection<String> topics();
+
+        RoundTrip roundTrip();
 
         void answered(LeaderLink link, AbstractResponse response);
 
@@ -91,7 +96,10 @@ final class LeaderLink {
     }
 
     /** Returns the client that holds the connections of all links; without metadata it opens none by itself. */
-    static NetworkClient client(Properties properties) {
+    static NetworkClient client(Properties properties, RoundTrip roundTrip) {
+        String connectTimeoutMs = String.valueOf(roundTrip.forHandshakeMs(CONNECT_TIMEOUT_MS));
+        properties.put("socket.connection.setup.timeout.ms", connectTimeoutMs);
+        properties.put("socket.connection.setup.timeout.max.ms", connectTimeoutMs);
         properties.putAll(RECONNECTING);
         return NetworkClients.create(properties, "watch-leaders", Kind.BROKER.timeoutMs);
     }
@@ -163,7 +171,7 @@ final class LeaderLink {
     }
 
     boolean isSilent(long now) {
-        return pending && now - askedAt > SILENT;
+        return pending && now - askedAt > SILENT + owner.roundTrip().forRequestMs(0) * MS;
     }
 
     /**

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,9 +21,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.RoundTrip;
 import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
 
@@ -36,8 +39,12 @@ import scripts.lib.core.events.LeaderEvent;
 public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private static final long MS = LeaderLink.MS;
     private static final long FAST = 10 * MS;
+    private static final int QUORUM_TIMEOUT_MS = 3_000;
     /** A partition that stays degraded for this long without any change will not recover soon. */
     private static final long PATIENCE = 60_000 * MS;
+
+    /** Each partition adds this much to the time between two requests to a broker, which spares a large cluster. */
+    private static final long INTERVAL_PER_PARTITION_NANOS = MS / 10;
 
     private final Cli.Common common;
     private final Set<String> topics;
@@ -45,6 +52,10 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     final List<LeaderLink> links = new ArrayList<>();
     private final LeaderView view = new LeaderView(this);
     private NetworkClient client;
+    private RoundTrip roundTrip = new RoundTrip(0);
+    private int partitionsPerResponse;
+    private final Set<String> missingTopics = new HashSet<>();
+
     /** Whether controllers are asked for the quorum's leader, not brokers. */
     private boolean direct = true;
 
@@ -61,8 +72,9 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
     public boolean watch() throws Exception {
+        roundTrip = common.clients().measureRoundTrip();
         try (Admin admin = common.admin();
-                NetworkClient opened = LeaderLink.client(common.client())) {
+                NetworkClient opened = LeaderLink.client(common.client(), roundTrip)) {
             client = opened;
             admin.describeCluster().nodes().get().forEach(broker -> add(LeaderLink.Kind.BROKER, broker));
             addControllers(admin);
@@ -97,7 +109,8 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     }
 
     private void addControllers(Admin admin) throws InterruptedException {
-        DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(3000);
+        DescribeMetadataQuorumOptions options =
+                new DescribeMetadataQuorumOptions().timeoutMs(roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
         try {
             QuorumInfo quorum =
                     admin.describeMetadataQuorum(options).quorumInfo().get();
@@ -157,7 +170,11 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         boolean askForPartitions = view.isDegraded(liveBrokers()) && (view.controller() >= 0 || !direct);
         for (LeaderLink link : links) {
             boolean fast = link.kind == LeaderLink.Kind.BROKER ? askForPartitions : askForController;
-            wake = Math.min(wake, link.tick(now, Math.max(shortestInterval, patient && fast ? FAST : LeaderLink.CALM)));
+            long interval = Math.max(shortestInterval, patient && fast ? FAST : LeaderLink.CALM);
+            if (link.kind == LeaderLink.Kind.BROKER) {
+                interval = Math.max(interval, partitionsPerResponse * INTERVAL_PER_PARTITION_NANOS);
+            }
+            wake = Math.min(wake, link.tick(now, interval));
         }
         client.poll(Math.max(1, (wake - now) / MS), System.currentTimeMillis());
     }
@@ -187,6 +204,11 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     @Override
     public Collection<String> topics() {
         return topics;
+    }
+
+    @Override
+    public RoundTrip roundTrip() {
+        return roundTrip;
     }
 
     @Override
@@ -237,7 +259,12 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     }
 
     private void see(int broker, MetadataResponse metadata) {
+        partitionsPerResponse = 0;
         for (MetadataResponse.TopicMetadata topic : metadata.topicMetadata()) {
+            partitionsPerResponse += topic.partitionMetadata().size();
+            if (topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION && missingTopics.add(topic.topic())) {
+                common.say("Topic %s doesn't exist. It will be shown if it is created.", topic.topic());
+            }
             if (topics.isEmpty() && topic.isInternal() && !internal) continue;
             for (MetadataResponse.PartitionMetadata partition : topic.partitionMetadata()) {
                 int leader = partition.leaderId.orElse(-1);

@@ -19,6 +19,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.RoundTrip;
 
 /**
  * Checks everything that clients ask of a cluster, in parallel and each with a timeout.
@@ -90,8 +91,13 @@ public class Probe {
      * @throws Cli.Exit of code 10 when the cluster does not even describe itself
      */
     public List<ProbeAnswer> run() throws Exception {
-        clients = new ProbeClients(common, common.clients().usableAddresses(), checkTimeout, this::admin);
-        metadata = new ProbeMetadata(checkTimeout, common.protocol());
+        String addresses = common.clients().usableAddresses();
+        RoundTrip roundTrip = common.clients().measureRoundTrip();
+
+        // Each check has new clients, and some also connect to a coordinator or wait for another check.
+        Duration timeout = checkTimeout.plusMillis(2L * roundTrip.forHandshakeMs(0));
+        clients = new ProbeClients(common, addresses, timeout, this::admin);
+        metadata = new ProbeMetadata(timeout, common.protocol(), roundTrip);
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
                 clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));

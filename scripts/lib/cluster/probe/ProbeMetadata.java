@@ -9,6 +9,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.RoundTrip;
 import scripts.lib.core.cli.Voters;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
@@ -23,6 +24,7 @@ final class ProbeMetadata {
 
     private final Duration timeout;
     private final String securityProtocol;
+    private final RoundTrip roundTrip;
     final Set<Integer> silent = new ConcurrentSkipListSet<>();
     private volatile List<Integer> brokers = List.of();
     private volatile Set<String> names = Set.of();
@@ -30,7 +32,8 @@ final class ProbeMetadata {
     private volatile boolean topicsDescribed;
     volatile boolean hasController;
 
-    ProbeMetadata(Duration timeout, String securityProtocol) {
+    ProbeMetadata(Duration timeout, String securityProtocol, RoundTrip roundTrip) {
+        this.roundTrip = roundTrip;
         this.timeout = timeout;
         this.securityProtocol = securityProtocol;
     }
@@ -38,7 +41,7 @@ final class ProbeMetadata {
     ProbeDetail describeCluster(Admin admin) throws Exception {
         Collection<Node> nodes = admin.describeCluster().nodes().get();
         brokers = nodes.stream().map(Node::id).sorted().toList();
-        int patience = (int) Math.min(timeout.toMillis(), ALIVE_WITHIN_MS);
+        int patience = (int) Math.min(timeout.toMillis(), roundTrip.forRequestMs(ALIVE_WITHIN_MS));
         nodes.parallelStream()
                 .filter(node -> !Endpoint.answers(node.host(), node.port(), patience, securityProtocol))
                 .forEach(node -> silent.add(node.id()));
@@ -83,7 +86,7 @@ final class ProbeMetadata {
      * last survivor still reports itself as leader for some seconds.
      */
     ProbeDetail describeQuorum(Admin admin) throws Exception {
-        int patience = (int) Math.min(timeout.toMillis(), 3_000);
+        int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(3_000));
         DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(patience);
         QuorumInfo quorum = admin.describeMetadataQuorum(options).quorumInfo().get();
         int voters = quorum.voters().size();

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -25,8 +24,8 @@ import picocli.CommandLine.Option;
 /** Gives the library's commands the parts that they share with the standalone scripts. */
 public class Cli extends ExitCodes {
     /**
-     * The output and the connection of a library command. In addition to what a standalone script has, it wraps
-     * sentences, passes events to a listener, and lets a caller choose the cluster.
+     * The output and the connection of a library command. In addition to what a standalone script has, it
+     * passes events to a listener and lets a caller choose the cluster.
      */
     public static class Common extends Output {
         public static final String LAB_NODES = LabCluster.DEFAULT_ADDRESSES;
@@ -42,11 +41,6 @@ public class Cli extends ExitCodes {
         /** How long Ctrl-C waits for the command to clean up. */
         public Duration patience = Runner.CLEANUP_TIMEOUT;
 
-        // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
-
-        private volatile int errorColumns;
         private boolean isClusterFixed;
         private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
@@ -93,15 +87,12 @@ public class Cli extends ExitCodes {
         }
 
         protected Runner runner(Object script, PrintWriter out, PrintWriter err) {
-            this.out = out;
-            this.err = err;
-            originalOut = out;
-            originalErr = err;
+            useStreams(out, err);
 
             Runner runner = new Runner(script, this, options);
             runner.limitCleanupTo(() -> patience);
             Numbers.registerConverters(runner.commandLine);
-            HelpLayout.install(runner.commandLine);
+
             return runner;
         }
 
@@ -135,22 +126,8 @@ public class Cli extends ExitCodes {
         @Override
         public void print(String sentence) {
             if (!json) {
-                out.println(TerminalWidth.wrap(sentence, TerminalWidth.of(originalOut)));
+                out.println(wrapForStdout(sentence));
             }
-        }
-
-        @Override
-        public void say(String format, Object... args) {
-            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
-            err.println(TerminalWidth.wrap(Invocation.adapt(printable(message)), errorWidth()));
-        }
-
-        /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
-        private int errorWidth() {
-            if (errorColumns == 0) {
-                errorColumns = TerminalWidth.of(originalErr);
-            }
-            return errorColumns;
         }
 
         public void sayOnce(String warning) {

@@ -8,9 +8,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
-import org.apache.kafka.common.Node;
 
-/** Explains two problems that a Kafka client doesn't: a misspelled property, and missing acknowledgements. */
+/** Parses client properties, and notices misspelled ones. */
 public final class ClientHints {
     /** Clients in other languages use librdkafka, which has its own names. */
     private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
@@ -20,9 +19,6 @@ public final class ClientHints {
 
     /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
     private static final double MIN_SIMILARITY = 0.65;
-
-    private static final int LOOKUP_MS = 3_000;
-    private static final int PROBE_TIMEOUT_MS = 1_000;
 
     /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
     public static Map<String, String> parse(List<String> pairs) {
@@ -66,23 +62,5 @@ public final class ClientHints {
                 .filter(i -> other.contains(written.substring(i - 1, i + 1)))
                 .count();
         return shared / (written.length() - 1.0) - other.length() / 10_000.0;
-    }
-
-    /** Names the bootstrap and advertised addresses that don't respond. This can take several seconds. */
-    static String explainSilence(Clients clients) {
-        List<Node> nodes = Endpoint.parse(clients.addresses());
-        var timeouts = Map.of("default.api.timeout.ms", LOOKUP_MS, "request.timeout.ms", LOOKUP_MS);
-        try (Admin admin = clients.admin(timeouts)) {
-            nodes.addAll(admin.describeCluster().nodes().get());
-        } catch (Exception e) {
-            // The bootstrap addresses can still be probed.
-        }
-
-        String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
-        var silent = Endpoint.probeAll(nodes, PROBE_TIMEOUT_MS, protocol);
-        silent.remove(Endpoint.USABLE);
-        return silent.isEmpty()
-                ? "Run './jbang watch-isr' to see which partitions are affected."
-                : "There is no response from " + String.join(",", silent.values()) + ".";
     }
 }

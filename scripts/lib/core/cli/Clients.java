@@ -8,9 +8,11 @@ import static scripts.lib.core.cli.ExitCodes.*;
 
 import java.time.*;
 import java.util.*;
+import java.util.concurrent.*;
 import java.util.function.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Creates the Kafka clients for one cluster.
@@ -19,6 +21,7 @@ import org.apache.kafka.common.KafkaException;
  */
 public record Clients(Properties properties, Duration timeout, String clusterName) {
     private static final int PROBE_TIMEOUT_MS = 1_500;
+    private static final int MAX_ROUND_TRIP_MS = 5_000;
 
     public String addresses() {
         return properties.getProperty("bootstrap.servers");
@@ -26,6 +29,27 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
 
     public String protocol() {
         return properties.getProperty("security.protocol", "PLAINTEXT");
+    }
+
+    public int timeoutMs() {
+        return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+    }
+
+    /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
+    public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
+        int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
+        return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
+    }
+
+    /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
+    public RoundTrip measureRoundTrip() throws InterruptedException {
+        return findRoundTrip().orElse(new RoundTrip(0));
+    }
+
+    /** Waits up to the timeout for a broker that responds. */
+    public ConnectedAdmin connectAdmin(RoundTrip roundTrip) throws ExecutionException, InterruptedException {
+        String usable = usableAddresses(Endpoint.SILENT);
+        return ConnectedAdmin.race(() -> adminAt("bootstrap.servers", usable, timeoutMs()), roundTrip);
     }
 
     /** Returns a copy of the client properties with the overrides applied. */
@@ -58,6 +82,11 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
     /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
     public String usableAddresses(Endpoint.State... tolerated) {
         var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
+        boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+        if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
+            found = probePatiently(found);
+        }
+
         if (found.containsKey(Endpoint.USABLE)) {
             return found.get(Endpoint.USABLE);
         }
@@ -69,6 +98,45 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
 
         var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
         throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
+    }
+
+    /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
+    private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
+        Map<Endpoint.State, String> found = firstResult;
+        long attemptMs = PROBE_TIMEOUT_MS;
+        while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
+            long startNanos = System.nanoTime();
+            attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
+            if (attemptMs <= PROBE_TIMEOUT_MS) {
+                break;
+            }
+
+            found = probeInterruptibly((int) attemptMs);
+            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
+                // No probe has timed out, so more time wouldn't help.
+                break;
+            }
+        }
+        return found;
+    }
+
+    /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
+    private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
+        var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
+        Daemons.start("probes", probes);
+        try {
+            return probes.get();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
+    private int patienceMs() {
+        return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
     }
 
     /** Calls a client's constructor, and reports rejected properties as a usage error. */

@@ -13,6 +13,13 @@ import picocli.CommandLine.Option;
 
 /** Turns the options that select a cluster into client properties. */
 public class ConnectionOptions {
+    /** These commands accept the options of this class, and use a running cluster. */
+    private static final String CLUSTER_COMMANDS =
+            "create-topic|find-controller|watch-.*|health|probe|check-.*|resilient-.*|perf|consumer-perf|dashboard";
+
+    /** These commands also need to know where the nodes run. */
+    private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
+
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,...",
@@ -36,6 +43,9 @@ public class ConnectionOptions {
     @CommandLine.Spec
     CommandLine.Model.CommandSpec spec;
 
+    /** Whether a property on the command line has replaced the address. */
+    private boolean isAddressOverridden;
+
     /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
     public Clients resolve(Consumer<String> warnings) {
         // A shell disables a variable for one command by setting it to an empty string.
@@ -54,11 +64,40 @@ public class ConnectionOptions {
         if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
             properties.put("bootstrap.servers", bootstrapServer);
         }
-        return clientsFor(properties);
+        return adopt(properties);
+    }
+
+    /** Returns the clients for resolved properties, after the command has added its own. */
+    public Clients clientsFor(Properties properties) {
+        isAddressOverridden |= !properties.getProperty("bootstrap.servers").equals(bootstrapServer);
+        return adopt(properties);
+    }
+
+    /** Returns the user's options that make another command use the same cluster. Variables apply to it anyway. */
+    List<String> optionsFor(String command, CommandLine.ParseResult typed) {
+        List<String> options = new ArrayList<>();
+        if (typed == null || !command.matches(CLUSTER_COMMANDS + "|" + NODE_COMMANDS)) {
+            return options;
+        }
+
+        if (typed.hasMatchedOption("-b") || isAddressOverridden) {
+            options.addAll(List.of("-b", bootstrapServer));
+        }
+        if (commandConfig != null
+                && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
+            options.addAll(List.of("--command-config", commandConfig.toString()));
+        }
+        for (String name : List.of("--runtime", "--data-dir")) {
+            if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+                options.addAll(List.of(
+                        name, typed.matchedOption(name).originalStringValues().get(0)));
+            }
+        }
+        return options;
     }
 
     /** Adopts the address in the properties. One that was copied from a web page may have no-break spaces. */
-    public Clients clientsFor(Properties properties) {
+    private Clients adopt(Properties properties) {
         bootstrapServer = properties.getProperty("bootstrap.servers").replaceAll("\\h", " ");
         properties.put("bootstrap.servers", bootstrapServer);
         // Kafka ignores the case of the protocol, and the spaces around it.

@@ -190,7 +190,7 @@ public final class Endpoint {
      */
     private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
         try {
-            return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
         } catch (ConnectException | NoRouteToHostException e) {
             throw e;
         } catch (SocketTimeoutException | SocketException | EOFException e) {
@@ -203,13 +203,7 @@ public final class Endpoint {
 
     private static boolean respondsToTlsHello(Node node, int timeoutMs) {
         try (Socket socket = connect(node, timeoutMs)) {
-            // The hello includes the host name, by which a proxy may choose the broker.
-            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-            engine.setUseClientMode(true);
-            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-            engine.wrap(ByteBuffer.allocate(0), hello);
-            socket.getOutputStream().write(hello.array(), 0, hello.position());
-
+            socket.getOutputStream().write(tlsHello(node));
             int recordType = socket.getInputStream().read();
             return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
         } catch (IOException | NoSuchAlgorithmException e) {
@@ -217,21 +211,77 @@ public final class Endpoint {
         }
     }
 
+    /** The hello includes the host name, by which a proxy may choose the broker. */
+    private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        return Arrays.copyOf(hello.array(), hello.position());
+    }
+
+    /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
+    static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
+            throws InterruptedException {
+        List<Callable<RoundTrip>> measurements = new ArrayList<>();
+        for (Node node : nodes) {
+            measurements.add(() -> {
+                byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
+                // A single measurement may include a pause of either JVM.
+                int firstMs = responseTimeMs(node, greeting, timeoutMs);
+                return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
+            });
+        }
+
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            return Optional.of(threads.invokeAny(measurements));
+        } catch (ExecutionException noResponse) {
+            return Optional.empty();
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
+        try (Socket socket = connect(node, timeoutMs)) {
+            socket.getOutputStream().write(greeting);
+            long sentNanos = System.nanoTime();
+            if (socket.getInputStream().read() < 0) {
+                throw new EOFException();
+            }
+            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
+        }
+    }
+
+    private static AbstractRequest versionsRequest() {
+        return new ApiVersionsRequest.Builder().build((short) 0);
+    }
+
+    private static RequestHeader headerOf(AbstractRequest request) {
+        return new RequestHeader(request.apiKey(), request.version(), "", 1);
+    }
+
+    /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
+    private static byte[] frame(AbstractRequest request) {
+        ByteBuffer body = request.serializeWithHeader(headerOf(request));
+        return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                .putInt(body.remaining())
+                .put(body)
+                .array();
+    }
+
     /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
     static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-        ByteBuffer question = request.serializeWithHeader(header);
         try (Socket socket = connect(node, timeoutMs)) {
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.writeInt(question.remaining());
-            out.write(question.array(), 0, question.remaining());
+            socket.getOutputStream().write(frame(request));
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int size = in.readInt();
             int firstByte = size >>> 24;
             if (firstByte != 0) {
                 throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
             }
-            return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
+            return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
         }
     }
 

@@ -124,13 +124,18 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return rows;
     }
 
-    /** The options that a command shares with a standalone script are grouped as in {@link OptionGroups}. */
+    /**
+     * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
+     * forgets the group's earlier options if the user repeats one.
+     */
     private static Optional<String> mixinTitle(
             CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
         for (var mixin : command.mixins().entrySet()) {
             if (mixin.getValue().options().contains(option)) {
-                Optional<String> own = Optional.of(mixin.getKey()).filter(OptionGroups::isHeading);
-                return mixin.getValue().userObject() instanceof Output
+                Optional<String> own =
+                        Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
+                Object options = mixin.getValue().userObject();
+                return options instanceof Output || options instanceof ConnectionOptions
                         ? Optional.of(COMMON_GROUP)
                         : mixinTitle(mixin.getValue(), option).or(() -> own);
             }

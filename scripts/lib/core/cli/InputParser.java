@@ -10,7 +10,9 @@ import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
+import java.util.function.*;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations, client property files and argument files. */
@@ -58,26 +60,39 @@ public final class InputParser {
     }
 
     /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
-    static String[] expandFiles(String... arguments) {
+    static String[] expandFiles(Consumer<String> onEmptyFile, String... arguments) {
         List<String> expanded = new ArrayList<>();
         for (String argument : arguments) {
-            expand(argument, expanded, new HashSet<>());
+            expand(argument, expanded, new HashSet<>(), onEmptyFile);
         }
         return expanded.toArray(String[]::new);
     }
 
-    private static void expand(String argument, List<String> expanded, Set<String> filesRead) {
+    private static void expand(
+            String argument, List<String> expanded, Set<String> filesRead, Consumer<String> onEmptyFile) {
         if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
             expanded.add(argument.replaceFirst("^@@", "@"));
         } else if (filesRead.add(argument)) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                splitArguments(text).forEach(word -> expand(word, expanded, filesRead));
+                List<String> words = splitArguments(text);
+                if (words.isEmpty()) {
+                    onEmptyFile.accept(argument);
+                }
+                words.forEach(word -> expand(word, expanded, filesRead, onEmptyFile));
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
             }
         }
+    }
+
+    /** Replaces "-" with the words on stdin. */
+    public static List<String> expandStdin(Collection<String> arguments) {
+        return arguments.stream()
+                .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
+                .map(word -> word.replace(BYTE_ORDER_MARK, ""))
+                .toList();
     }
 
     /** Splits the text of an argument file by picocli's rules for quotes and comments. */

@@ -4,6 +4,7 @@ import java.io.*;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
 
@@ -41,6 +42,19 @@ public final class Invocation {
                         javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
     }
 
+    /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
+    static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
+        if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+            return message;
+        }
+
+        String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+        return Pattern.compile(LAUNCHER_COMMAND + lacksAddress).matcher(message).replaceAll(suggestion -> {
+            String name = suggestion.group(1);
+            return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+        });
+    }
+
     /** Adapts the result of {@link #command}, but none of its arguments. */
     public static String adaptCommand(String command) {
         int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
@@ -49,7 +63,11 @@ public final class Invocation {
 
     /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
     static String adaptCommands(String message) {
-        return System.getProperty("sun.java.command", "").contains(LAUNCHER) ? message : rewrite(message);
+        return mayQuoteLauncher() ? message : rewrite(message);
+    }
+
+    private static boolean mayQuoteLauncher() {
+        return System.getProperty("sun.java.command", "").contains(LAUNCHER);
     }
 
     private static String rewrite(String message) {

@@ -19,6 +19,11 @@ public final class LabCluster {
         return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
     }
 
+    /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
+    static boolean isAt(String addresses) {
+        return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+    }
+
     static String addresses() {
         try {
             Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));

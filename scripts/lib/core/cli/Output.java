@@ -12,6 +12,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.file.*;
 import java.time.*;
+import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
@@ -22,25 +23,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
-@Command(
-        mixinStandardHelpOptions = true,
-        version = "kraft-lab " + Output.VERSION,
-        sortOptions = false,
-        abbreviateSynopsis = true,
-        headerHeading = "Examples:%n",
-        synopsisHeading = "%nUsage: ",
-        parameterListHeading = "%nArguments:%n",
-        optionListHeading = "%nOptions:%n")
+@Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
 public class Output {
     public static final String VERSION = "0.3.0";
-    public static final PrintWriter STDOUT = new PrintWriter(System.out, true, UTF_8);
-    public static final PrintWriter STDERR = new PrintWriter(System.err, true, UTF_8);
 
     static final int PIPE = 0010000;
     static final int SOCKET = 0140000;
     private static final int FILE_TYPE_MASK = 0170000;
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
-    private static final String EVENT_FORMAT = "{\"ts\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",%s";
+    private static final Pattern PLAIN_ASCII = Pattern.compile("[ -~]*");
+    private static final DateTimeFormatter TIMESTAMP =
+            new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
+
+    /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+    private static final int ALWAYS_FITTING_COLUMNS = 39;
 
     @Option(names = "--json", description = "Print the results as JSON, one object per line.")
     public boolean json;
@@ -62,6 +58,26 @@ public class Output {
     /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
     public Executor writer = Runnable::run;
 
+    /** Returns the options that a suggested command needs to reach the same cluster. */
+    Function<String, List<String>> optionsForAdvice = command -> List.of();
+
+    // A command may replace out and err with writers that draw a progress bar.
+    private PrintWriter originalOut;
+    private PrintWriter originalErr;
+    private volatile int errorColumns;
+
+    private final EventFile eventFile = new EventFile();
+
+    /** This is created for the first event, and then keeps what it has learned about each type of record. */
+    private JSON jackson;
+
+    void useStreams(PrintWriter stdout, PrintWriter stderr) {
+        out = stdout;
+        err = stderr;
+        originalOut = stdout;
+        originalErr = stderr;
+    }
+
     /** Prints a line of the result, unless the user asked for JSON. */
     public void print(String line) {
         if (!json) {
@@ -69,29 +85,52 @@ public class Output {
         }
     }
 
+    /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
+    public void printSentence(String sentence) {
+        if (!json) {
+            out.println(wrapForStdout(printable(sentence)));
+        }
+    }
+
+    String wrapForStdout(String text) {
+        return text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, TerminalWidth.of(originalOut));
+    }
+
     public void printRow(String format, Object... cells) {
         print(String.format(Locale.ROOT, format, cells).stripTrailing());
     }
 
-    /** Prints progress, a warning or an error. */
+    /** Prints progress, a warning or an error. On a terminal, it is wrapped between words. */
     public void say(String format, Object... values) {
         String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
-        err.println(Invocation.adaptCommands(printable(message)));
+        String text = Invocation.adapt(printable(Invocation.addOptions(message, optionsForAdvice)));
+        err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
+    }
+
+    /** The width is measured only once, because that starts a process and a client's callback may be waiting. */
+    private int errorWidth() {
+        if (errorColumns == 0) {
+            errorColumns = TerminalWidth.of(originalErr);
+        }
+        return errorColumns;
     }
 
     /** Writes an event, whose fields come from a record or a map. Null values are left out. */
     public synchronized void emit(String type, Object fields) {
         if (json || events != null) {
-            String time = timestamp(Instant.now());
+            Instant time = Instant.now();
             writer.execute(() -> write(time, type, fields));
         }
     }
 
-    private void write(String time, String type, Object fields) {
+    private void write(Instant time, String type, Object fields) {
         try {
-            JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-            String rest = jackson.asString(fields).substring("{".length());
-            publish(printable(String.format(Locale.ROOT, EVENT_FORMAT, time, spec.name(), type, rest)));
+            if (jackson == null) {
+                jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
+            }
+
+            String start = "{\"ts\":\"" + timestamp(time) + "\",\"source\":\"" + spec.name() + "\",\"type\":\"" + type;
+            publish(printable(start + "\"," + jackson.asString(fields).substring("{".length())));
         } catch (IOException e) {
             throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
         }
@@ -113,17 +152,30 @@ public class Output {
             out.println(event);
         }
         if (events != null) {
-            Files.writeString(events.toPath(), event + "\n", CREATE, APPEND);
+            eventFile.appendLine(events, event);
+        }
+    }
+
+    void closeEvents() {
+        try {
+            eventFile.release();
+        } catch (IOException e) {
+            throw new Exit(FAILED, Failures.notWritten("--events " + events, e));
         }
     }
 
     public static String timestamp(Instant time) {
-        return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(time);
+        return TIMESTAMP.format(time);
     }
 
     /** Escapes text from a cluster or a file, so that it can't start a new line or control the terminal. */
     public static String printable(Object value) {
-        Matcher control = CONTROL_CHARACTER.matcher(String.valueOf(value));
+        String text = String.valueOf(value);
+        if (PLAIN_ASCII.matcher(text).matches()) {
+            return text;
+        }
+
+        Matcher control = CONTROL_CHARACTER.matcher(text);
         IntFunction<String> escape = unit -> String.format(Locale.ROOT, "\\\\u%04x", unit);
         return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
     }

@@ -8,6 +8,7 @@ import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
+import java.util.regex.*;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
 
@@ -15,11 +16,13 @@ import picocli.CommandLine;
 public final class Runner {
     public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
     private static final String SECRET_PROPERTY = "(?s)(password|secret|jaas\\.config|\\.key)=.*";
+    private static final int MAX_SUGGESTIONS = 3;
 
     public final CommandLine commandLine;
     private final Output output;
     private final ConnectionOptions connection;
     private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
+    private Consumer<String> onEmptyFile = argument -> {};
 
     public Runner(Object command, Output output, ConnectionOptions connection) {
         this.output = output;
@@ -29,9 +32,10 @@ public final class Runner {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                 .setExecutionStrategy(this::execute)
-                .setParameterExceptionHandler((e, arguments) -> explainUsage(e.getMessage()))
+                .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
                 .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-        commandLine.getHelpSectionMap().put("header", help -> Invocation.adaptCommands(help.header()));
+        HelpLayout.install(commandLine);
+        output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
     }
 
     /** Sets how long Ctrl-C waits for the command. The limit may depend on options that aren't parsed yet. */
@@ -39,10 +43,14 @@ public final class Runner {
         cleanupTimeout = timeout;
     }
 
+    /** Reports each @FILE that contains no arguments, because a default may be the wrong substitute for them. */
+    public void onEmptyArgumentFile(Consumer<String> listener) {
+        onEmptyFile = listener;
+    }
+
     /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
     public int run(PrintWriter out, PrintWriter err, String... args) {
-        output.out = out;
-        output.err = err;
+        output.useStreams(out, err);
         commandLine.setOut(out).setErr(err);
 
         Thread worker = Thread.currentThread();
@@ -55,8 +63,9 @@ public final class Runner {
 
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
-            String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(args) : args;
+            String[] expanded = commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, args) : args;
             int code = commandLine.setExpandAtFiles(false).execute(expanded);
+            output.closeEvents();
             if (isLost(out) && code == OK) {
                 throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
             }
@@ -89,10 +98,40 @@ public final class Runner {
                 && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
     }
 
-    /** Picocli lists an enum constant twice if its Java name differs from the name that users type. */
-    private int explainUsage(String message) {
-        String withoutJavaNames = message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "");
-        return explain(new Exit(USAGE, withoutJavaNames + " (see --help)"));
+    private int explainUsage(CommandLine.ParameterException e) {
+        String message = withTypedChoices(e.getMessage()) + " (see --help)";
+        if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
+            List<String> similar = similarOptions(unmatched);
+            message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+        }
+        return explain(new Exit(USAGE, message));
+    }
+
+    /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
+    private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
+        char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
+        NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
+        for (String name : e.getSuggestions()) {
+            if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                int mismatch = Arrays.mismatch(typed, name.toCharArray());
+                int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
+                bySharedLength.computeIfAbsent(length, any -> new ArrayList<>()).add(name);
+            }
+        }
+        return bySharedLength.isEmpty()
+                ? List.of()
+                : bySharedLength.lastEntry().getValue().stream()
+                        .limit(MAX_SUGGESTIONS)
+                        .toList();
+    }
+
+    /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
+    private static String withTypedChoices(String message) {
+        Matcher list = Pattern.compile("(?<=expected one of \\[)[^]]*").matcher(message);
+        return list.replaceAll(choices -> {
+            String withoutJavaNames = choices.group().replaceAll("\\b[A-Z_]+, (?=[a-z])", "");
+            return Matcher.quoteReplacement(withoutJavaNames.toLowerCase(Locale.ROOT));
+        });
     }
 
     private int explain(Exception problem) {

@@ -74,6 +74,11 @@ public final class StatusArea {
         return size.columns() - 1;
     }
 
+    /** Returns how many lines fit, as of the latest call of {@link #width}. */
+    public synchronized int height() {
+        return Math.max(1, size.rows() - 1);
+    }
+
     /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
     public synchronized void draw(List<String> lines) {
         if (terminal == null) {
@@ -87,7 +92,7 @@ public final class StatusArea {
         String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
 
         drawnLines = lines.stream()
-                .limit(Math.max(1, size.rows() - 1))
+                .limit(height())
                 .map(line -> truncate(Output.printable(line), width))
                 .toList();
         List<String> colored = drawnLines.stream().map(colorizer).toList();

@@ -15,6 +15,9 @@ public final class Voters {
     private static final long MAX_FETCH_AGE_MS = 3_000;
     private static final long NEVER_FETCHED = -1;
 
+    /** A running node fetches the metadata log twice a second. */
+    private static final long MAX_RUNNING_FETCH_AGE_MS = 1_500;
+
     /**
      * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
      * this setting isn't part of the client library.
@@ -56,6 +59,15 @@ public final class Voters {
                 .filter(voter -> isRecent(voter.lastCaughtUpTimestamp(), quorum))
                 .map(voter -> voter.replicaId())
                 .collect(toCollection(TreeSet::new));
+    }
+
+    /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
+    public static Set<Integer> runningNodes(QuorumInfo quorum) {
+        long oldestMs = leaderTimeMs(quorum) - MAX_RUNNING_FETCH_AGE_MS;
+        return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                .filter(node -> node.lastFetchTimestamp().orElse(Long.MIN_VALUE) >= oldestMs)
+                .map(node -> node.replicaId())
+                .collect(toSet());
     }
 
     static boolean isRecent(OptionalLong timeMs, QuorumInfo quorum) {

@@ -17,7 +17,7 @@ import scripts.lib.core.util.JsonText;
  * IllegalArgumentException, is reported and left out. A last line without its end is still being written.
  */
 public final class EventReader {
-    private static final int LONGEST_LINE = 1 << 20;
+    private static final int LONGEST_LINE = 16 << 20;
 
     /** A line that is not an event, and what is wrong with it. */
     public record Damage(long line, String fault) {}
@@ -84,7 +84,7 @@ public final class EventReader {
     }
 
     private String fault(int start, int end) {
-        if (end - start >= LONGEST_LINE) return "longer than 1 MB";
+        if (end - start >= LONGEST_LINE) return "longer than 16 MB";
         return isUtf8(start, end) ? "not a JSON object" : "not valid UTF-8";
     }
 

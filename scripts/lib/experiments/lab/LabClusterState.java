@@ -13,11 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import scripts.WatchIsr;
+import scripts.lib.analysis.report.ClusterOverview;
 import scripts.lib.core.cli.Messages;
 
 /**
  * Formats the cluster's state as two lines of the lab's status area. The first line shows the controller and the nodes,
- * and the second line shows the replica counts.
+ * and the second line shows the replica counts. A broker that is catching up adds a line.
  */
 final class LabClusterState {
     private static final String SEPARATOR = " | ";
@@ -31,6 +32,7 @@ final class LabClusterState {
     private static final String RESET = "\033[m";
 
     private final Messages messages;
+    private final Messages findings;
 
     /** The patterns are derived from the translated messages, so that they match in every language. */
     private final Map<Pattern, String> colorsByLabel = new LinkedHashMap<>();
@@ -39,6 +41,7 @@ final class LabClusterState {
 
     LabClusterState(Messages messages) {
         this.messages = messages;
+        findings = Messages.of(messages.language, "report-messages");
 
         for (String state : List.of("refuses", "silent-node", "fenced", "no-controller")) {
             colorsByLabel.put(labelPattern(messages.text("screen." + state, ""), ""), RED);
@@ -70,7 +73,7 @@ final class LabClusterState {
         return isQuorumLost ? Optional.of(messages.text("screen.quorum-lost", leaderlessSince())) : Optional.empty();
     }
 
-    /** Returns both lines, or an empty list before the first snapshot. */
+    /** Returns the lines, or an empty list before the first snapshot. */
     List<String> lines() {
         if (snapshot == null) {
             return List.of();
@@ -82,7 +85,12 @@ final class LabClusterState {
         }
         segments.addAll(describeNodes());
 
-        return List.of(String.join(SEPARATOR, segments), describeReplicas());
+        List<String> lines = new ArrayList<>(List.of(String.join(SEPARATOR, segments), describeReplicas()));
+        for (ClusterOverview.Message progress :
+                ClusterOverview.Message.of(new WatchIsr.Findings(snapshot).progress())) {
+            lines.add(findings.text(progress.key(), progress.arguments().toArray()));
+        }
+        return lines;
     }
 
     private String describeController() {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.admin.Admin;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.analysis.report.LiveCluster;
@@ -55,11 +54,7 @@ public final class LabDashboard implements Closeable {
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
         });
         repeat(background, () -> liveCluster.watchTopics(cluster.common.clients()));
-        repeat(background, () -> {
-            try (Admin admin = cluster.common.admin()) {
-                liveCluster.watchVoters(admin);
-            }
-        });
+        repeat(background, () -> liveCluster.watchVoters(cluster.common.clients()));
     }
 
     private void repeat(ExecutorService background, LiveCluster.Poll poll) {

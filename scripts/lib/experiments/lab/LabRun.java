@@ -334,7 +334,7 @@ public final class LabRun extends RecordedRun {
         CreateTopic.Listener progress = topic ->
                 journal.say("topics.topic", topic.name(), topic.partitions().size(), topic.elapsedMs());
         try (Admin admin = common.admin()) {
-            new CreateTopic.Creator(admin, common.protocol(), settings, progress).create();
+            new CreateTopic.Creator(admin, common.clients(CreateTopic.Clients::new), settings, progress).create();
             SetupReporter.reportTopics(journal, admin, topics);
         }
 

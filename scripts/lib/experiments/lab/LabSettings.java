@@ -4,6 +4,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.BrokerProperties;
+import scripts.lib.core.cli.Acks;
 import scripts.lib.core.cli.HelpLayout;
 
 /** The options that change the Kafka version and the durability settings of an experiment. */
@@ -28,6 +29,7 @@ public final class LabSettings {
     @HelpLayout.Group("Experiment options")
     @Option(
             names = "--acks",
+            converter = Acks.class,
             paramLabel = "1|all",
             description = "Use this acks setting in the built-in producer (default: all).")
     public String acks;

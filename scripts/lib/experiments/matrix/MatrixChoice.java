@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.clients.group.ProcessingMode;
+import scripts.lib.core.cli.Acks;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
@@ -45,6 +46,7 @@ public final class MatrixChoice {
     @HelpLayout.Group("Producer and topic settings")
     @Option(
             names = "--acks",
+            converter = Acks.class,
             split = ",",
             paramLabel = "0|1|all",
             description = "Test these values of the producer's acks setting (default: all).")

@@ -139,7 +139,7 @@ public final class MatrixCluster {
         }
 
         for (KillNode.Target node : runtime.nodes()) {
-            if (node.isGone(common.protocol())) {
+            if (node.isGone(KillNode.Prober.of(common.clients(KillNode.Clients::new)))) {
                 String state = node.state() == KillNode.State.UNKNOWN ? " isn't responding" : " is " + node.state();
                 throw new Cli.Exit(
                         Cli.REFUSED,
@@ -250,7 +250,8 @@ public final class MatrixCluster {
     void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {
         var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new CreateTopic.Settings(List.of(topic), layout, false, ExperimentCluster.PATIENCE);
-        new CreateTopic.Creator(admin, cluster.common.protocol(), settings, ready -> {}).create();
+        new CreateTopic.Creator(admin, cluster.common.clients(CreateTopic.Clients::new), settings, ready -> {})
+                .create();
     }
 
     /** Returns what a check needs. @param listener gets its findings */

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.*;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.DataLock;
@@ -14,6 +13,8 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.os.OwnFiles;
 
@@ -74,8 +75,9 @@ public final class PowerCut {
         requireRunning();
         Map<String, FlushPolicy> policies;
         cluster.connect(common);
-        try (Admin admin = common.clients().admin(KillNode.SHORT_TIMEOUTS)) {
-            policies = FlushPolicy.ofTopics(admin); // now, since the dead do not answer
+        Clients clients = common.clients();
+        try (ConnectedAdmin client = clients.connectAdmin(clients.measureRoundTrip())) {
+            policies = FlushPolicy.ofTopics(client.admin()); // now, since the dead do not answer
         }
         requireOnly(options.onlyTopics, policies.keySet());
 
@@ -86,6 +88,7 @@ public final class PowerCut {
             KillNode.Plan plan = control.injector().plan(fault);
             preview(plan.nodes(), policies);
             KillNode.describeDryRun(plan).forEach(common::say);
+            common.emit(KillNode.ForecastEvent.of("power-off", plan));
             return List.of();
         }
 

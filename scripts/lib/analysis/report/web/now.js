@@ -75,9 +75,13 @@ function liveStatus(run) {
     };
   }
 
+  if (run.cluster && leadsWithFindings(run, run.cluster.overview)) {
+    return statusFromFindings(run, run.cluster);
+  }
+
   if (frozenSince(run)) {
     const details = [describeFrozenMetadata(run), describeWrites(run)];
-    return { severity: 'fail', headline: describeQuorumLoss(run.cluster), details };
+    return { severity: 'fail', headline: translate('web.now.quorum-lost'), details };
   }
 
   const controllerId = last(run.controller.node);
@@ -102,6 +106,37 @@ function liveStatus(run) {
   }
   return statusOfAvailableCluster(run, controllerId);
 }
+
+/**
+ * While a producer writes to a cluster that only lacks replicas, its writes are the news.
+ * @param {Run} run
+ * @param {ClusterOverview} overview
+ * @returns {boolean}
+ */
+function leadsWithFindings(run, { headline, severity, leaderless }) {
+  const hasOtherNews = isWriting(run) || Boolean(run.pending?.failures.length);
+  return headline.length > 0 && (severity === 'fail' || leaderless || !hasOtherNews);
+}
+
+/**
+ * Shows the headline of watch-isr.
+ * @param {Run} run
+ * @param {ClusterState} cluster
+ * @returns {LiveStatus}
+ */
+function statusFromFindings(run, { overview, lost, answering, voters }) {
+  const quorum = overview.leaderless
+    ? translate('web.now.voters-responding', answering, voters)
+    : describeController(run);
+  return {
+    severity: lost ? 'fail' : overview.severity,
+    headline: describeFindings(overview.headline),
+    details: [describeFindings(overview.notes), quorum, describeWrites(run)],
+  };
+}
+
+/** @type {(findings: Finding[]) => string} */
+const describeFindings = findings => findings.map(finding => translate(finding.key, ...finding.arguments)).join(' ');
 
 /**
  * @param {Run} run
@@ -211,8 +246,14 @@ function describeCauseOfStall(run) {
  * @returns {string}
  */
 function describeCluster(run) {
+  const overview = run.cluster?.overview;
+  if (overview?.headline.length) {
+    const findings = describeFindings([...overview.headline, ...overview.notes]);
+    return overview.leaderless ? findings : findings + ' ' + describeController(run);
+  }
+
   return frozenSince(run)
-    ? describeQuorumLoss(run.cluster) + ' ' + describeFrozenMetadata(run)
+    ? translate('web.now.quorum-lost') + ' ' + describeFrozenMetadata(run)
     : describeController(run) + ' ' + describeReplicas(run);
 }
 
@@ -297,16 +338,6 @@ function frozenSince(run) {
   return wasFrozenFirst(run)
     ? translate('web.now.before-monitoring', time)
     : translate('web.now.utc', time);
-}
-
-/**
- * @param {ClusterState | null} cluster
- * @returns {string}
- */
-function describeQuorumLoss(cluster) {
-  return cluster
-    ? translate('web.now.quorum-lost-voters', cluster.answering, cluster.voters)
-    : translate('web.now.quorum-lost');
 }
 
 /**

@@ -70,6 +70,8 @@ function waitsInWords(waiting) {
   return translate('web.partitions.stalled', waiting.length, names.join(', ') + (waiting.length > 6 ? ', \u2026' : ''));
 }
 
+const MAX_NAMED_TOPICS = 4;
+
 /** @type {Panel} */
 const partitionsPanel = {
   ...panelOfRows(ledRowsOf, drawLeaders),
@@ -91,7 +93,9 @@ const partitionsPanel = {
     const topics = unique(run.partitions.map(partition => partition.topic));
     const isLed = run.partitions.some(partition => partition.leader.some(leader => leader >= 0));
     return [
-      translate('web.partitions.count', run.partitions.length, topics.slice(0, 4).join(', ')),
+      topics.length > MAX_NAMED_TOPICS
+        ? translate('web.partitions.count-topics', run.partitions.length, topics.length)
+        : translate('web.partitions.count', run.partitions.length, topics.join(', ')),
       isLed ? null : translate('web.partitions.no-leaders'),
     ];
   },

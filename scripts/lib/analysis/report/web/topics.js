@@ -1,6 +1,6 @@
 // Shows the dashboard's table of topics. A topic opens to show its partitions.
 
-/** With more topics than this, the table offers a filter, and lists the topics with a problem first. */
+/** With more topics than this, the table offers a filter. The server sends the worst topics first. */
 const MAX_TOPIC_ROWS = 25;
 
 /** @type {Set<string>} */
@@ -9,12 +9,22 @@ const openTopics = new Set();
 const TOPIC_HEADS = [
   translate('web.topics.topic'), translate('web.topics.partitions'), translate('web.topics.replication-factor'),
   translate('web.topics.min-isr'), translate('web.topics.out-of-sync'), translate('web.column.records'),
-  translate('web.topics.size'),
+  translate('web.topics.size'), translate('web.topics.state'),
 ];
 const PARTITION_HEADS = [
   translate('web.stalls.partition'), translate('web.topics.leader'), translate('web.topics.replicas'), 'ISR',
-  translate('web.column.records'),
+  translate('web.column.records'), translate('web.topics.state'),
 ];
+
+/** @type {Record<string, string>} */
+const PARTITION_STATE_LABELS = {
+  'no-leader': translate('web.topics.no-leader'),
+  'under-min-isr': translate('web.topics.under-min-isr'),
+  'one-copy-left': translate('web.topics.one-copy-left'),
+  'at-min-isr': translate('web.topics.at-min-isr'),
+  'under-replicated': translate('web.topics.under-replicated'),
+  'healthy': translate('web.topics.healthy'),
+};
 
 /** Changes only the cells that differ, so that an update doesn't take away the focus or swallow a click. */
 function showTopics() {
@@ -27,10 +37,6 @@ function showTopics() {
   const filter = /** @type {HTMLInputElement} */ (byId('topic-filter'));
   filter.hidden = overview.topics.length <= MAX_TOPIC_ROWS && !filter.value;
   const matches = overview.topics.filter(({ name }) => name.toLowerCase().includes(filter.value.trim().toLowerCase()));
-  if (matches.length > MAX_TOPIC_ROWS) {
-    matches.sort((a, b) => Number(hasProblem(b)) - Number(hasProblem(a)));
-  }
-
   const rows = matches.slice(0, MAX_TOPIC_ROWS).flatMap(topicRows);
   const notes = [
     overview.outdated ? translate('web.topics.last-known') : '',
@@ -53,27 +59,32 @@ function toggleTopic(event) {
   }
 }
 
-/** @type {(partition: PartitionRow) => number} */
-const outOfSync = partition => partition.replicas.length - partition.inSync.length;
-
-/** @type {(topic: TopicRow) => boolean} */
-const hasProblem = topic => topic.partitions.some(partition => partition.leader == null || outOfSync(partition) > 0);
+/**
+ * @param {PartitionState} state
+ * @returns {string} a CSS class
+ */
+function toneOfState({ name, blocksWrites }) {
+  if (name === 'healthy') {
+    return '';
+  }
+  return blocksWrites ? 'bad' : 'warn';
+}
 
 /**
  * Returns the topic's row, and a row for its partitions, which is hidden until the topic is opened.
  * @param {TopicRow} topic
  * @returns {HTMLElement[]}
  */
-function topicRows({ name, minIsr, partitions }) {
+function topicRows({ name, state, replicationFactors, minIsr, outOfSync, partitions }) {
   const isOpen = openTopics.has(name);
-  const missingReplicas = totalOf(partitions.map(outOfSync));
   const cells = [
     [num(partitions.length)],
-    [inOrder(unique(partitions.map(({ replicas }) => replicas.length))).join(', ')],
-    [ifKnown(minIsr, num), partitions.some(({ inSync }) => inSync.length < (minIsr ?? 0)) ? 'bad' : ''],
-    [num(missingReplicas), missingReplicas ? 'bad' : ''],
+    [replicationFactors.join(', ')],
+    [ifKnown(minIsr, num), state.name === 'under-min-isr' ? 'bad' : ''],
+    [num(outOfSync), outOfSync ? toneOfState(state) : ''],
     [ifKnown(totalOf(partitions.map(({ records }) => records)), num)],
     [ifKnown(totalOf(partitions.map(({ bytes }) => bytes)), formatBytes)],
+    [PARTITION_STATE_LABELS[state.name], toneOfState(state)],
   ];
 
   return [
@@ -91,14 +102,17 @@ function topicRows({ name, minIsr, partitions }) {
  * @returns {HTMLElement}
  */
 function partitionRow(partition) {
-  const { id, leader, replicas, inSync, records } = partition;
-  const isLeaderUp = leader != null && isResponsive(data.runs[0], leader);
+  const { id, state, leader, replicas, adding, inSync, records } = partition;
+  const none = translate('web.cluster.none');
+  const assigned = replicas.join(', ');
+  const isLeaderDown = leader != null && (leader < 0 || !isResponsive(data.runs[0], leader));
   return el('tr', {},
     el('td', {}, id),
-    el('td', { class: isLeaderUp ? null : 'bad' }, ifKnown(leader, String)),
-    el('td', {}, replicas.join(', ')),
-    el('td', { class: outOfSync(partition) ? 'bad' : null }, inSync.join(', ') || translate('web.cluster.none')),
-    el('td', {}, ifKnown(records, num)));
+    el('td', { class: isLeaderDown ? 'bad' : null }, ifKnown(leader, node => node < 0 ? none : String(node))),
+    el('td', {}, adding.length ? translate('web.topics.adding', assigned, adding.join(', ')) : assigned),
+    el('td', { class: toneOfState(state) }, inSync.join(', ') || none),
+    el('td', {}, ifKnown(records, num)),
+    el('td', { class: toneOfState(state) }, PARTITION_STATE_LABELS[state.name]));
 }
 
 /**

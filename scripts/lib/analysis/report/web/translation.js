@@ -25,7 +25,7 @@ const MINUS = '\u2212';
 
 /**
  * Looks up a message and fills in its placeholders.
- * @param {string} key must be a literal, so that MessageBundlesTest can check it
+ * @param {string} key must be a literal, so that MessageBundlesTest can check it, unless it comes from the server
  * @param {...(string | number)} args
  * @returns {string}
  */

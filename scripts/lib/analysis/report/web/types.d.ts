@@ -301,19 +301,37 @@ interface ClusterOverview {
   leaderless: boolean;
   outdated: boolean;
   total: { online: number, partitions: number, underReplicated: number, inSync: number, replicas: number };
+  severity: Outcome;
+  headline: Finding[];
+  notes: Finding[];
   topics: TopicRow[];
+}
+
+interface Finding {
+  key: string;
+  arguments: (string | number)[];
+}
+
+interface PartitionState {
+  name: string;
+  blocksWrites: boolean;
 }
 
 interface TopicRow {
   name: string;
+  state: PartitionState;
+  replicationFactors: number[];
+  outOfSync: number;
   minIsr: number | null;
   partitions: PartitionRow[];
 }
 
 interface PartitionRow {
   id: number;
+  state: PartitionState;
   leader: number | null;
   replicas: number[];
+  adding: number[];
   inSync: number[];
   records: number | null;
   bytes: number | null;

@@ -46,7 +46,7 @@ class ClusterOverviewTest {
     @Test
     void aDeadBrokerMakesTheMetadataOutdatedBeforeItIsFenced() {
         var records = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 7L);
-        var details = new TopicDetails(Map.of(), records, Map.of());
+        var details = new TopicDetails(records, Map.of());
         assertFalse(ClusterOverview.of(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)), Duration.ZERO, details)
                 .outdated());
 
@@ -105,8 +105,7 @@ class ClusterOverviewTest {
         WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), WatchIsr.Until.IN_SYNC);
         try (Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
             var leaders = ClusterOverview.respondingLeaders(seen);
-            return ClusterOverview.of(
-                    seen, Duration.ZERO, TopicDetails.fetch(admin, seen.topics().keySet(), leaders));
+            return ClusterOverview.of(seen, Duration.ZERO, TopicDetails.fetch(admin, leaders));
         }
     }
 

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.MinIsrCap;
+import scripts.lib.core.cli.PartitionReplicas;
+import scripts.lib.core.cli.PartitionState;
 import scripts.lib.core.cli.TerminalWidth;
 
 /** Tests the output and exit codes of health for synthetic clusters, including large ones. */

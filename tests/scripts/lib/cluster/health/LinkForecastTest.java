@@ -19,6 +19,7 @@ import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ImpactModel;
 import scripts.lib.core.cli.ImpactModel.LinkFaults;
+import scripts.lib.core.cli.PartitionReplicas;
 
 /** Checks the forecast for clusters with link faults. Node 3 leads the only partition, and node 1 is next in line. */
 class LinkForecastTest {

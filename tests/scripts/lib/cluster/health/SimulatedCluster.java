@@ -15,6 +15,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.cluster.health.BrokerProbe.Response;
 import scripts.lib.cluster.health.QuorumSample.Replica;
+import scripts.lib.core.cli.PartitionReplicas;
 
 /** A random cluster whose true state is known. It produces the evidence that health would see, and simulates stops. */
 final class SimulatedCluster {

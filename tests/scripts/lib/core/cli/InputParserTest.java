@@ -112,7 +112,7 @@ class InputParserTest {
 
         assertEquals(
                 List.of("--topic", "caf\u00e9 \u0431", "\u0431", "@literal", "@missing"),
-                List.of(InputParser.expandFiles("@" + file, "@missing")));
+                List.of(InputParser.expandFiles(empty -> {}, "@" + file, "@missing")));
     }
 
     @Test

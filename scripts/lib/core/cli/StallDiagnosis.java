@@ -1,0 +1,121 @@
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+
+package scripts.lib.core.cli;
+
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.*;
+
+/** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
+public final class StallDiagnosis {
+    private static final int LOOKUP_MS = 3_000;
+    private static final int PROBE_TIMEOUT_MS = 1_000;
+    private static final int MAX_NAMES = 8;
+
+    private final Clients clients;
+    private final List<String> topics;
+    private final List<Node> brokers = new ArrayList<>();
+    private final List<PartitionReplicas> partitions = new ArrayList<>();
+
+    private StallDiagnosis(Clients clients, List<String> topics) {
+        this.clients = clients;
+        this.topics = topics;
+    }
+
+    /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
+    public static String explain(Clients clients, List<String> topics) {
+        StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
+        try {
+            RoundTrip roundTrip = clients.measureRoundTrip();
+            diagnosis.readMetadata(roundTrip);
+            return diagnosis.describeCause(diagnosis.findSilentAddresses(roundTrip));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "The search for the cause was interrupted.";
+        }
+    }
+
+    private void readMetadata(RoundTrip roundTrip) throws InterruptedException {
+        int timeoutMs = roundTrip.forHandshakeMs(LOOKUP_MS);
+        Properties properties = clients.propertiesWith(Map.of("retries", Integer.MAX_VALUE));
+        Clients lookup = new Clients(properties, Duration.ofMillis(timeoutMs), clients.clusterName());
+        try (ConnectedAdmin client = lookup.connectAdmin(roundTrip)) {
+            Admin admin = client.admin();
+            brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
+            for (TopicDescription topic :
+                    admin.describeTopics(topics).allTopicNames().get().values()) {
+                topic.partitions().forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+            }
+
+            MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
+            MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+            partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+        } catch (ExecutionException | RuntimeException e) {
+            // The bootstrap addresses can still be probed.
+        }
+    }
+
+    /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
+    private List<String> findSilentAddresses(RoundTrip roundTrip) {
+        List<Node> nodes = new ArrayList<>(brokers);
+        if (partitions.isEmpty()) {
+            nodes.addAll(0, Endpoint.parse(clients.addresses()));
+        } else {
+            nodes.removeIf(node -> partitions.stream()
+                    .noneMatch(partition -> partition.replicas().contains(node.id())));
+        }
+
+        String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
+        var found = Endpoint.probeAll(nodes, roundTrip.forRequestMs(PROBE_TIMEOUT_MS), protocol);
+        found.remove(Endpoint.USABLE);
+        return found.values().stream()
+                .flatMap(addresses -> Arrays.stream(addresses.split(",")))
+                .toList();
+    }
+
+    /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
+    private String describeCause(List<String> silentAddresses) {
+        List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
+        List<String> sentences = new ArrayList<>();
+        describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
+        if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
+            describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
+            if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
+                sentences.add("Replicas are missing, and the min ISR is unknown. Reading it needs DESCRIBE_CONFIGS.");
+            }
+        }
+
+        if (!silentAddresses.isEmpty()) {
+            sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
+        }
+        if (sentences.isEmpty()) {
+            String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
+            sentences.add("No cause was found. Run '" + watch + "' to follow the replicas.");
+        }
+        return String.join(" ", sentences);
+    }
+
+    private static boolean mayBeUnderMinIsr(AffectedPartition partition) {
+        return !partition.state().blocksWrites() && partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR;
+    }
+
+    private static Optional<String> describeState(List<AffectedPartition> affected, PartitionState state) {
+        List<AffectedPartition> found = affected.stream()
+                .filter(partition -> partition.state() == state)
+                .toList();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+
+        Set<Integer> missing = new TreeSet<>();
+        found.forEach(partition -> missing.addAll(partition.missing()));
+        String names =
+                Phrases.firstOf(found.stream().map(AffectedPartition::name).toList(), MAX_NAMES);
+        String condition = state == PartitionState.NO_LEADER ? "offline" : "under min ISR, which blocks acks=all";
+        String nodes = (missing.size() == 1 ? "node " : "nodes ") + Phrases.firstOf(missing, MAX_NAMES);
+        return Optional.of(names + (found.size() == 1 ? " is " : " are ") + condition + "."
+                + (missing.isEmpty() ? "" : " The ISR lacks " + nodes + "."));
+    }
+}

@@ -2,6 +2,7 @@
 //JAVA 17+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
+//SOURCES EventDelay.java LargeCluster.java
 //SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
@@ -73,6 +74,8 @@ import scripts.lib.core.cli.Connection;
  * ./jbang kill-node controller --dry-run} against {@code java -cp ... TopicCommand --describe}, whole commands; and how
  * long watch-isr takes to look again while it runs.
  *
+ * <p>{@code topics}: see {@link LargeCluster}. {@code events}: see {@link EventDelay}.
+ *
  * <p>{@code accuracy}: the rate and latencies that {@code perf} reports for a simulated server, its CPU share, and how
  * soon commands exit after their timeout. It needs no cluster.
  *
@@ -91,7 +94,8 @@ import scripts.lib.core.cli.Connection;
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
             "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
-                    + " accuracy, paused-broker, crash-test, crash-speed, crash-scenarios, dependency-proxy or soak";
+                    + " topics, events, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
+                    + " dependency-proxy or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
@@ -133,7 +137,10 @@ class Bench implements Callable<Integer> {
             description = "The application in the crash-test benchmark, which must copy orders to invoices.")
     String application;
 
-    @Option(names = "--baseline", paramLabel = "DIR", description = "The checkout that crash-speed compares with.")
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description = "The checkout that crash-speed or events compares with.")
     Path baseline;
 
     @Option(
@@ -185,6 +192,16 @@ class Bench implements Callable<Integer> {
                 case "witness" ->
                     new WitnessCost(commands, loads("perf", "consumer-perf", "witness"), rounds, records).compare();
                 case "scale" -> compareScale();
+                case "topics" -> new LargeCluster(commands, rounds).compare();
+                case "events" -> {
+                    startOurs();
+                    var others = Stream.ofNullable(baseline).map(checkout -> checkout.resolve("jbang"));
+                    new EventDelay(commands)
+                            .measure(
+                                    Stream.concat(Stream.of(commands.jbang()), others)
+                                            .toList(),
+                                    rounds);
+                }
                 case "accuracy" -> new Accuracy(commands, rounds).measureWithoutCluster();
                 case "paused-broker" -> {
                     startOurs();

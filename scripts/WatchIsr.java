@@ -1830,8 +1830,8 @@ public class WatchIsr implements Callable<Integer> {
         /** These lines stay free for the latest changes, which scroll above the view. */
         private static final int NEWS_LINES = 3;
 
-        /** A table needs its header, one row and the count of the others. */
-        private static final int MIN_TABLE_LINES = 3;
+        /** On a short terminal, the tables take the lines for the changes too, until they have this many. */
+        private static final int MIN_TABLE_LINES = 10;
 
         private final Snapshot now;
         private final Findings findings;
@@ -1854,20 +1854,18 @@ public class WatchIsr implements Callable<Integer> {
                     + " | offline " + total.offline() + " of " + total.partitions);
             findings.notes().forEach(note -> addWrapped(note.text()));
 
-            // The partitions that block writes may take all the room that the other tables can spare.
             int free = height - lines.size();
-            int room = Math.min(free, Math.max(free - NEWS_LINES, 3 * MIN_TABLE_LINES + 1));
+            int room = Math.min(free, Math.max(free - NEWS_LINES, MIN_TABLE_LINES));
             List<String> nodes = nodeTable(findings.affected.isEmpty() ? room / 2 : (room + 2) / 3);
             room -= nodes.size();
-            int blocked =
-                    findings.affected.size() - (int) findings.partitionsAtRisk().count();
-            int wanted = Math.max(room / 2, Math.min(2 * blocked + 2, room - MIN_TABLE_LINES));
-            List<String> partitions =
-                    partitionTable(findings.affected, width, Math.min(room, Math.max(wanted, MIN_TABLE_LINES)));
 
-            lines.addAll(partitions);
+            // In an incident, the partitions matter more than the topics' totals, unless those take little room.
+            boolean showsTopics = findings.affected.isEmpty() || now.topics().size() < room / 3;
+            List<String> topics = showsTopics ? topicTable(findings.affected.isEmpty() ? room : room / 2) : List.of();
+
+            lines.addAll(partitionTable(findings.affected, width, room - topics.size()));
             lines.addAll(nodes);
-            lines.addAll(topicTable(room - partitions.size()));
+            lines.addAll(topics);
             return lines;
         }
 
@@ -1887,8 +1885,13 @@ public class WatchIsr implements Callable<Integer> {
                         commas(partition.liveIsr()),
                         minIsr == PartitionReplicas.UNKNOWN_MIN_ISR ? "?" : String.valueOf(minIsr));
             });
-            var header = List.of("PARTITION", "STATE", "LEADER", "ISR", "MIN");
-            return new Table(header, rows.limit(Math.max(0, maxLines)).toList(), affected.size()).fit(width, maxLines);
+            var header = List.of("TOPIC-PARTITION", "STATE", "LEADER", "ISR", "MIN");
+            return new Table(
+                            "partition",
+                            header,
+                            rows.limit(Math.max(0, maxLines)).toList(),
+                            affected.size())
+                    .fit(width, maxLines);
         }
 
         private List<String> nodeTable(int maxLines) {
@@ -1909,7 +1912,8 @@ public class WatchIsr implements Callable<Integer> {
                         String.valueOf(isrs.getOrDefault(id, 0)),
                         id == now.controller() ? "active controller" : ""));
             }
-            return new Table(List.of("NODE", "PORT", "BROKER", "IN ISRS", ""), rows, rows.size()).fit(width, maxLines);
+            return new Table("node", List.of("NODE", "PORT", "BROKER", "IN ISRS", ""), rows, rows.size())
+                    .fit(width, maxLines);
         }
 
         private List<String> topicTable(int maxLines) {
@@ -1922,20 +1926,20 @@ public class WatchIsr implements Callable<Integer> {
                         return List.of(
                                 name, inSync, String.valueOf(topic.underReplicated), String.valueOf(topic.offline()));
                     });
-            return new Table(List.of("TOPIC", "IN SYNC", "URP", "OFFLINE"), rows.toList(), counts.size())
+            return new Table("topic", List.of("TOPIC", "IN SYNC", "URP", "OFFLINE"), rows.toList(), counts.size())
                     .fit(width, maxLines);
         }
     }
 
     /** The first rows of a table. A name that is too long gets its own line, because shortened names look alike. */
-    private record Table(List<String> header, List<List<String>> rows, int totalRows) {
+    private record Table(String subject, List<String> header, List<List<String>> rows, int totalRows) {
         private static final int GAP_COLUMNS = 2;
 
         List<String> fit(int width, int maxLines) {
             for (int count = Math.min(rows.size(), maxLines); count >= 0 && totalRows > 0; count--) {
                 List<String> lines = count == 0 ? new ArrayList<>() : layOut(rows.subList(0, count), width);
                 if (count < totalRows) {
-                    String noun = (count == 0 ? "" : "more ") + header.get(0).toLowerCase(Locale.ROOT);
+                    String noun = (count == 0 ? "" : "more ") + subject;
                     lines.add("... and " + countOf(totalRows - count, noun) + " (use --json to list them all)");
                 }
                 if (lines.size() <= maxLines) {

@@ -2,21 +2,30 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.WatchIsr.Snapshot;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -135,5 +144,141 @@ class IsrWatcherTest {
                 lines.stream()
                         .map(line -> line.substring("12:00:00.000 ".length()))
                         .toList());
+    }
+
+    private TestCluster.Run run(String... args) {
+        return TestCluster.run(WatchIsr::run, TestCluster.with(args, "-b", brokers.address()));
+    }
+
+    private int countRequests(ApiKeys api) {
+        return Collections.frequency(List.copyOf(brokers.asked), api);
+    }
+
+    @Test
+    void aReassignmentIsNotUnderReplicationButDelaysInSync() throws Exception {
+        brokers.isr = List.of(1, 2);
+        brokers.adding = List.of(3);
+
+        Snapshot now =
+                watcher.await(seen -> !seen.reassigned().isEmpty(), TestCluster.PATIENCE, new WatchIsr.Listener() {});
+
+        assertEquals(new WatchIsr.ReplicaCounts(3, 3, 0, 6, 6), now.total());
+        assertEquals(List.of(), now.affected());
+        assertFalse(WatchIsr.Until.IN_SYNC.test(now));
+    }
+
+    @Test
+    void theEventListsEveryAffectedPartition() throws Exception {
+        brokers.isr = List.of(1);
+        IntStream.range(0, 99).forEach(number -> brokers.topics.add("t" + number));
+
+        var faults = new Event(run("--once", "--json").exits(Cli.OK).event("isr")).objects("partitionFaults");
+
+        assertEquals(
+                Collections.nCopies(300, "under-min-isr"),
+                faults.stream().map(fault -> fault.text("state")).toList());
+    }
+
+    @Test
+    void saysWhatAMissingPermissionHides() {
+        brokers.isr = List.of(1, 2);
+        brokers.configsError = Errors.TOPIC_AUTHORIZATION_FAILED;
+        brokers.reassignmentsError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        brokers.storedTopic = Optional.empty();
+
+        String out = run("--once").exits(Cli.OK).out();
+
+        for (String expected : List.of(
+                "3 partitions may refuse acks=all",
+                "min ISR needs DESCRIBE_CONFIGS",
+                "The reassignments are unknown",
+                "An estimate needs DESCRIBE")) {
+            assertTrue(out.contains(expected), out);
+        }
+    }
+
+    @Test
+    void aBrokerThatOnlyThisClientCannotReachIsNotDown() throws Exception {
+        brokers.portOfThird = OptionalInt.of(1);
+        assertEquals(Optional.of("Node 3 doesn't respond."), new WatchIsr.Findings(watcher.snapshot()).headlineText());
+
+        brokers.lastFetchMs.put(3, 1L);
+        assertEquals(
+                Optional.of("Node 3 is down. 3 partitions lack a replica."),
+                new WatchIsr.Findings(watcher.snapshot()).headlineText());
+    }
+
+    @Test
+    void aMissingTopicFailsASingleLook() {
+        assertTrue(run("--once", "--topic", "t,typo").exits(Cli.FAILED).err().contains("no topic typo"));
+    }
+
+    @Test
+    void aWaitSucceedsEvenIfTheIntervalExceedsTheTimeout() {
+        assertTimeoutPreemptively(
+                TestCluster.PATIENCE,
+                () -> run("--until", "in-sync", "--interval", "1h", "--timeout", "1m")
+                        .exits(Cli.OK));
+    }
+
+    @Test
+    void asksForNoSizesWhileTheMissingBrokerIsDown() throws Exception {
+        brokers.fenced = Set.of(3);
+        brokers.isr = List.of(1, 2);
+
+        assertEquals(List.of(), watcher.snapshot().recoveries());
+        assertEquals(0, countRequests(ApiKeys.DESCRIBE_LOG_DIRS));
+    }
+
+    @Tag("slow")
+    @Test
+    void estimatesWhatAReturningBrokerLacks() throws Exception {
+        try (var third = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            for (PlantedBrokers each : List.of(brokers, third)) {
+                each.isr = List.of(1, 2);
+                each.proxyPort = OptionalInt.of(brokers.port());
+                each.portOfThird = OptionalInt.of(third.port());
+            }
+            brokers.replicaBytes = 9_000_000;
+            Map<WatchIsr.Progress, Long> estimates = new HashMap<>();
+            long startNanos = System.nanoTime();
+
+            watcher.await(
+                    now -> {
+                        now.recoveries().stream()
+                                .filter(recovery -> recovery.bytes() != null)
+                                .forEach(recovery -> {
+                                    estimates.put(recovery.progress(), recovery.bytes());
+                                    third.replicaBytes = 4_000_000;
+                                });
+                        return estimates.size() == 2;
+                    },
+                    TestCluster.PATIENCE,
+                    new WatchIsr.Listener() {});
+
+            assertEquals(
+                    Map.of(WatchIsr.Progress.FIRST_ESTIMATE, 27_000_000L, WatchIsr.Progress.SHRINKING, 15_000_000L),
+                    estimates);
+            assertTrue(
+                    Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() >= 5,
+                    "The sizes were requested too soon.");
+        }
+    }
+
+    @Test
+    void describesALargeClusterLessOftenThanItPolls() throws Exception {
+        IntStream.range(0, 2_000).forEach(number -> brokers.topics.add("t" + number));
+        List<Object> responses = new ArrayList<>();
+        long startNanos = System.nanoTime();
+
+        watcher.watchUntil(() -> responses.size() >= 20, new WatchIsr.Listener() {
+            @Override
+            public void onSnapshot(Snapshot now) {
+                responses.add(System.identityHashCode(now.topics()));
+            }
+        });
+
+        long allowed = 1 + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() / 3;
+        assertTrue(Set.copyOf(responses).size() <= allowed, responses.toString());
     }
 }

@@ -1,8 +1,11 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.*;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.Future;
@@ -16,6 +19,8 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.KnownProducer;
 import support.TestCluster;
@@ -229,5 +234,22 @@ public class PerfVerdictTest {
         // Every transaction but the last stays open for its full duration, and that time isn't part of its commit.
         double accountedMs = (commits[0] - 1) * TRANSACTION_MS + commits[0] * (double) s.get("commitAvgMs");
         assertTrue(accountedMs <= elapsedMs, accountedMs + " ms don't fit into a run of " + elapsedMs + " ms: " + s);
+    }
+
+    @Test
+    void theSloStillDecidesIfTheReaderClosesThePipe() {
+        PrintWriter closed = new PrintWriter(new StringWriter()) {
+            @Override
+            public boolean checkError() {
+                return true;
+            }
+        };
+        String args = "--topic t --duration 10m --throughput 100 --record-size 10 --reporting-interval 100 --slo"
+                + " throughput=1000000";
+
+        int code = TestLoads.run(
+                TestLoads.stubbed(new OnePartition(), consumer()), closed, TestCluster.quiet(), args.split(" ", -1));
+
+        assertEquals(Cli.MISSED, code);
     }
 }

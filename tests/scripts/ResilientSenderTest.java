@@ -5,29 +5,37 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.ResilientProducer.Clients;
 import scripts.ResilientProducer.Delivery;
 import scripts.ResilientProducer.Identity;
@@ -41,6 +49,7 @@ import scripts.ResilientProducer.Sender;
 import scripts.ResilientProducer.Settings;
 import scripts.ResilientProducer.Stall;
 import scripts.ResilientProducer.Summary;
+import scripts.lib.core.cli.Cli;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -139,6 +148,110 @@ class ResilientSenderTest {
         assertTrue(Files.readString(directory.resolve("ledger")).contains("\"end\":true"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-1, linger.ms, 1, all, true",
+        "all, acks, 1, 1, false",
+        "1, acks, ' -1', all, true",
+        "all, enable.idempotence, 'FALSE ', all, false",
+        "all, retries, 0, all, false"
+    })
+    void readsTheSettingsAsKafkaDoes(String option, String name, String value, String acks, boolean isIdempotent)
+            throws Exception {
+        Path ledger = directory.resolve("ledger");
+
+        TestCluster.run(
+                        ResilientProducer::run,
+                        "-b",
+                        brokers.address(),
+                        "--topic=t",
+                        "--count=0",
+                        "--ledger=" + ledger,
+                        "--acks",
+                        option,
+                        "--command-property",
+                        name + "=" + value)
+                .exits(Cli.OK);
+
+        Map<String, Object> header = JSON.std.mapFrom(Files.readAllLines(ledger).get(0));
+        assertEquals(List.of(acks, isIdempotent), List.of(header.get("acks"), header.get("idempotent")));
+    }
+
+    @Test
+    void namesTheCauseOfAStall() throws Exception {
+        brokers.isr = List.of(1);
+
+        report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0, 2)));
+
+        TestCluster.await("the notice", () -> err.toString().endsWith("\n"));
+        assertEquals(
+                "Writes stalled: partitions 0, 2 of t acknowledged no record for at least 2.00 s. t-0, t-1, t-2 are"
+                        + " under min ISR, which blocks acks=all. The ISR lacks nodes 2, 3.\n",
+                err.toString());
+    }
+
+    @Test
+    void anErrorReportsItsRecordsOwnWait() {
+        Report report = report();
+
+        report.onResult(new Result("p", 3, 1, ResilientProducer.Outcome.ACKNOWLEDGED, 0, 0, 5, null));
+        report.onResult(new Result(
+                "p", 2, 1, ResilientProducer.Outcome.INDETERMINATE, 1, -1, 8_000_000, new TimeoutException()));
+
+        assertEquals("Sent: 3\nError sending 2: no acknowledgement for 8.0 s\n", out.toString());
+    }
+
+    @Test
+    void usesAPartitionThatWasAdded() throws Exception {
+        Set<Integer> used = ConcurrentHashMap.newKeySet();
+        Listener untilAllAreUsed = new Listener() {
+            @Override
+            public void onResult(Result result) {
+                used.add(result.partition());
+            }
+
+            @Override
+            public boolean onProgress(long acknowledged) {
+                return used.size() < 4;
+            }
+        };
+        var producer = new ScriptedProducer(new Response[0]) {
+            @Override
+            public List<PartitionInfo> partitionsFor(String topic) {
+                return Collections.nCopies(4, new PartitionInfo(topic, 0, null, null, null));
+            }
+        };
+
+        send(
+                settings(new Pace(100, Long.MAX_VALUE, TestCluster.PATIENCE, 1), Mode.RESILIENT),
+                untilAllAreUsed,
+                producer);
+
+        assertEquals(Set.of(0, 1, 2, 3), used);
+    }
+
+    @Test
+    void sendsNothingWhileTheEventsAreBackedUpAndLosesNoEvent() throws Exception {
+        Settings settings = settings(new Pace(1_000, 2, Duration.ofMillis(200), 1), Mode.RESILIENT);
+        var disk = new CompletableFuture<Void>();
+        var events = new ResilientProducer.Events(settings, (type, fields) -> {}) {
+            @Override
+            public void onEnd(Summary summary) throws Exception {
+                disk.complete(null);
+                super.onEnd(summary);
+            }
+        };
+        AtomicInteger written = new AtomicInteger();
+        events.writeLater(disk::join);
+        for (int i = 0; i < ResilientProducer.Events.MAX_QUEUED_EVENTS; i++) {
+            events.writeLater(written::incrementAndGet);
+        }
+
+        assertEquals(
+                0, send(settings, events, new ScriptedProducer(new Response[0])).sent());
+        assertEquals(ResilientProducer.Events.MAX_QUEUED_EVENTS, written.get());
+    }
+
     private Report report() {
         ResilientProducer command = new ResilientProducer();
         command.topic = "t";
@@ -148,19 +261,25 @@ class ResilientSenderTest {
     }
 
     private Summary produce(Mode mode, Listener listener, Response... firstResponses) throws Exception {
-        var pace = new Pace(1_000, 2, Pace.FOREVER, 1);
+        return send(
+                settings(new Pace(1_000, 2, Pace.FOREVER, 1), mode), listener, new ScriptedProducer(firstResponses));
+    }
+
+    private Settings settings(Pace pace, Mode mode) {
         var delivery = new Delivery(mode, "all", Duration.ofMillis(10), Map.of());
-        var settings =
-                new Settings("t", pace, delivery, new Identity("r", "p"), Optional.of(directory.resolve("ledger")));
+        return new Settings("t", pace, delivery, new Identity("r", "p"), Optional.of(directory.resolve("ledger")));
+    }
+
+    private Summary send(Settings settings, Listener listener, ScriptedProducer producer) throws Exception {
         return new Sender(clients, settings, listener) {
             @Override
             Producer<String, String> newProducer(Properties config) {
-                return new ScriptedProducer(firstResponses);
+                return producer;
             }
         }.produce();
     }
 
-    private static final class ScriptedProducer extends MockProducer<String, String> {
+    private static class ScriptedProducer extends MockProducer<String, String> {
         private final Response[] script;
         private final List<Runnable> atClose = new ArrayList<>();
         private int sends;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.os.OwnFiles;
 import support.PlantedRun;
 import support.Terminal;
+import support.TestCluster;
 
 /** Tests what guess, outages and lab show on a terminal with 80 columns. None of these tests starts a cluster. */
 class StepScreensTest {
@@ -42,7 +43,8 @@ class StepScreensTest {
             No local cluster was found. Start one with './jbang cluster up', or use
               --runtime docker or --kill-command.
             EXIT 10\
-            """, screen("", Nodes.class, args));
+            """, screen("", KillNode.class, TestCluster.with(args, "1")));
+        assertEquals(screen("", KillNode.class, TestCluster.with(args, "1")), screen("", Nodes.class, args));
     }
 
     @Test

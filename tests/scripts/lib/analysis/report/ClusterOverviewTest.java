@@ -26,6 +26,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
 import support.Browser;
 import support.PlantedBrokers;
+import support.PlantedIncident;
 import support.TestCluster;
 
 /** Tests the dashboard's figures and topics without a cluster. */
@@ -182,6 +183,37 @@ class ClusterOverviewTest {
             String timeline = browser.text("#timeline");
             assertTrue(timeline.contains("no replica left an ISR") && timeline.contains("2 partitions"), timeline);
             assertFalse(timeline.contains("leader unknown"), timeline);
+        }
+    }
+
+    @Tag("browser")
+    @Test
+    void anIncidentHasTheHeadlineAndTheOrderOfWatchIsr() throws Exception {
+        Browser.required();
+        var recovery = new WatchIsr.Recovery(2, 7, WatchIsr.Progress.SHRINKING, 3L << 29, 20L << 20);
+        WatchIsr.Snapshot seen = PlantedIncident.withOthers(10, "a%d", recovery);
+        ReportRun run = new ReportRun("live");
+        LiveCluster cluster = new LiveCluster(run);
+        cluster.recordLeaderChanges(seen);
+        cluster.publish(seen);
+
+        try (Browser browser = new Browser();
+                LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            browser.click(".topic button");
+
+            assertEquals(
+                    new WatchIsr.Findings(seen).headlineText().orElseThrow(),
+                    browser.text(".verdict.fail > :first-child"));
+            assertTrue(browser.text("[data-now]")
+                    .contains("Node 2 lacks an estimated 1.5 GiB in 7 partitions, shrinking by 20 MiB/s."));
+            assertEquals("vault", browser.text(".topic button"));
+            assertEquals("none", browser.text(".partitions td:nth-child(2)"));
+            assertEquals(
+                    0,
+                    browser.number("return document.querySelectorAll('.topic:has([data-topic=alone]) .bad').length"));
+            assertTrue(browser.text("#timeline").contains("14 partitions in 13 topics"), browser.text("#timeline"));
+            assertEquals(List.of(), browser.complaints());
         }
     }
 }

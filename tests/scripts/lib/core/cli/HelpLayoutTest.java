@@ -142,8 +142,8 @@ class HelpLayoutTest {
             String help = TestCluster.run(script, "--help").exits(Cli.OK).out();
 
             assertTrue(help.startsWith("Examples:\n  ./jbang "), help);
-            assertTrue(help.contains("--json") && help.contains(" $KAFKA_BOOTSTRAP"), help);
-            // Picocli may wrap a line inside a name such as min.insync.replicas. If it does, reword the description.
+            assertTrue(help.contains("\nCommon options:\n") && help.contains(" $KAFKA_BOOTSTRAP"), help);
+            // A line must not break inside a name such as min.insync.replicas.
             Matcher splitName = Pattern.compile("\\S*\\w[.:,=/]\\n +[\\w.]+").matcher(help);
             assertEquals(
                     List.of(),
@@ -154,5 +154,13 @@ class HelpLayoutTest {
                             .toList());
             assertTrue(help.lines().allMatch(line -> line.length() <= 80), help);
         }
+    }
+
+    @Test
+    void theListsOfKillNodeAreAligned() {
+        String help = TestCluster.run(KillNode::run, "--help").out().replace("\n" + " ".repeat(26), "\n");
+
+        assertTrue(help.contains("\ncontroller  the active controller\nrandom      a random"), help);
+        assertTrue(help.contains("\nstop        Shut the node down cleanly, and wait until\n            it has"), help);
     }
 }

@@ -1,0 +1,68 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Messages;
+import support.PlantedIncident;
+
+/** Tests how watch-isr presents an incident in a large cluster. */
+class IsrScreenTest {
+    private static final String NAMES = "prod.payments.settlement.events.region-%03d";
+
+    @Test
+    void leadsWithTheConsequence() {
+        List<String> lines = new WatchIsr.Screen(PlantedIncident.withOthers(418, NAMES), 79, 23).lines(0);
+
+        assertEquals(
+                "Node 3 is down. vault-0 is offline. half-1 refuses acks=all. 418 other partitions lack a replica.",
+                lines.get(0) + " " + lines.get(1).strip());
+        assertEquals(
+                List.of(
+                        "TOPIC-PARTITION STATE LEADER ISR MIN",
+                        "vault-0 no leader none none 1",
+                        "half-1 under min ISR 2 2 2"),
+                lines.subList(4, 7).stream()
+                        .map(line -> line.replaceAll(" +", " "))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"79, 23", "79, 15", "69, 23", "199, 59"})
+    void showsOrCountsEveryPartitionWithItsWholeName(int width, int height) {
+        String names = "a.very.long.prefix.for.a.topic.%03d.and.an.equally.long.suffix";
+        List<String> lines = new WatchIsr.Screen(PlantedIncident.withOthers(418, names), width, height).lines(0);
+
+        String screen = String.join("\n", lines);
+        long shown = lines.stream()
+                .filter(line -> line.matches("(vault|half|a\\.very\\S*suffix)-\\d.*"))
+                .count();
+        assertTrue(shown > 0 && screen.contains("... and " + (420 - shown) + " more partitions"), screen);
+        assertTrue(lines.size() <= height && lines.stream().allMatch(line -> line.length() <= width), screen);
+    }
+
+    @Test
+    void noLineGrowsWithTheNumberOfTopics() {
+        String few = WatchIsr.describe(PlantedIncident.withOthers(10, NAMES)).toString();
+        String many = WatchIsr.describe(PlantedIncident.withOthers(900, NAMES)).toString();
+
+        assertEquals(few.replaceAll("\\d+", "N"), many.replaceAll("\\d+", "N"));
+        assertTrue(many.contains("(vault 0 of 1, half 3 of 4, "), many);
+    }
+
+    @Test
+    void theDashboardHasTheSameSentences() {
+        Map<String, String> expected = new TreeMap<>();
+        for (WatchIsr.Sentence sentence : WatchIsr.Sentence.values()) {
+            expected.put("web.finding." + sentence.key(), sentence.template);
+        }
+
+        assertEquals(expected, Messages.of("en", "report-messages").templates("web.finding."));
+    }
+}

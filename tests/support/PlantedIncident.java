@@ -1,0 +1,50 @@
+package support;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import scripts.WatchIsr;
+import scripts.lib.core.cli.Cli;
+
+/** Builds the snapshot of a cluster whose node 3 is dead. vault-0 is offline, and half-1 is under min ISR. */
+public final class PlantedIncident {
+    private PlantedIncident() {}
+
+    /** @param others how many further topics lack one of their three replicas */
+    public static WatchIsr.Snapshot withOthers(int others, String namePattern, WatchIsr.Recovery... recoveries) {
+        Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
+        topics.put("vault", List.of(partition(0, 3)));
+        topics.put("half", List.of(partition(0, 1, 2), partition(1, 2, 3)));
+        topics.put("alone", List.of(partition(0, 1)));
+        for (int i = 0; i < others; i++) {
+            topics.put(String.format(Locale.ROOT, namePattern, i), List.of(partition(0, 1, 2, 3)));
+        }
+
+        var partitions = WatchIsr.Topics.of(topics).partitions().stream()
+                .map(partition -> partition.withMinIsr(2, WatchIsr.MinIsrCap.CAPPED))
+                .toList();
+        var ports = new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.ANSWERS, 3, WatchIsr.Port.REFUSES));
+        return new WatchIsr.Snapshot(
+                Cli.timestamp(),
+                WatchIsr.Quorum.ledBy(2, 5),
+                List.of(1, 2),
+                ports,
+                Set.of(),
+                Set.of(1, 2),
+                new WatchIsr.Topics(topics, partitions, Set.of()),
+                List.of(recoveries));
+    }
+
+    private static TopicPartitionInfo partition(int number, int... brokers) {
+        List<Node> replicas = IntStream.of(brokers)
+                .mapToObj(id -> new Node(id, "localhost", id))
+                .toList();
+        List<Node> isr = replicas.stream().filter(node -> node.id() != 3).toList();
+        return new TopicPartitionInfo(number, isr.isEmpty() ? null : isr.get(0), replicas, isr);
+    }
+}

@@ -473,7 +473,7 @@ public class CreateTopic implements Callable<Integer> {
                         + " to the request to create topic " + topic + ". The command can reach " + responding.size()
                         + " of " + nodes.size() + (nodes.size() == 1 ? " node (" : " nodes (")
                         + nodeList(ClusterNodes.ids(responding))
-                        + "). The topic hasn't been created, but the request may still take effect later.";
+                        + "). The topic hasn't been created" + (validatesOnly ? "." : ", but the request may still take effect later.");
                 throw new Exit(NO_CONTROLLER, message);
             }
         }

@@ -214,7 +214,7 @@ public class KillNode implements Callable<Integer> {
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
             report.printImpact(injector.inject(fault, report));
-            report.warnAbout(injector.findUnaffected(mode, EFFECT_TIMEOUT));
+            report.warnAbout(injector.findUnaffected(mode));
         } else {
             injectForAWhile(injector, fault, report);
         }
@@ -230,14 +230,19 @@ public class KillNode implements Callable<Integer> {
             throw new Exit(USAGE, "--for needs --start-command to restart the node.");
         }
 
-        try {
+        // The check has its own thread, so that a slow probe doesn't prolong the fault.
+FutureTask<Void> effectCheck = new FutureTask<>(() -> {
+report.warnAbout(injector.findUnaffected(mode));
+return null;
+});
+try {
             report.printImpact(injector.inject(fault, report));
             output.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", lasting.toMillis() / 1e3);
-            long endNanos = System.nanoTime() + lasting.toNanos();
-            report.warnAbout(injector.findUnaffected(mode, Collections.min(List.of(lasting, EFFECT_TIMEOUT))));
-            TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
-        } finally {
-            injector.restore(injector.affected(), report);
+            Daemons.start("effect-check", effectCheck);
+Thread.sleep(lasting.toMillis());
+} finally {
+effectCheck.cancel(true);
+injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
         injector.awaitResponses(noWait ? List.of() : injector.affected());
@@ -354,18 +359,18 @@ public class KillNode implements Callable<Integer> {
             return new Predictor(clients, Prober.of(clients), known, runtime.linkFaults()).predict(fault, nodes);
         }
 
-        /** Returns the nodes that keep responding for this long, although the user's kill command has succeeded. */
-        public List<Target> findUnaffected(Mode mode, Duration patience) throws InterruptedException {
+        /** Returns the nodes that keep responding, although the user's kill command has succeeded. */
+        public List<Target> findUnaffected(Mode mode) throws InterruptedException {
             if (runtime.kind() != RuntimeKind.EXTERNAL || mode == Mode.ISOLATE) {
                 return List.of();
             }
 
-            long deadlineNanos = System.nanoTime() + patience.toNanos();
+            long deadlineNanos = System.nanoTime() + EFFECT_TIMEOUT.toNanos();
             List<Target> responding = new ArrayList<>(affected);
             do {
-                Thread.sleep(RETRY_INTERVAL_MS);
                 responding.removeIf(node -> !Endpoint.respondsAs(node.toNode(), PROBE_TIMEOUT_MS, clients.protocol()));
-            } while (!responding.isEmpty() && System.nanoTime() - deadlineNanos < 0);
+            Thread.sleep(responding.isEmpty() ? 0 : RETRY_INTERVAL_MS);
+} while (!responding.isEmpty() && System.nanoTime() - deadlineNanos < 0);
             return responding;
         }
 

@@ -1208,7 +1208,9 @@ public class ResilientProducer implements Callable<Integer> {
         Clients clients = connection.resolve(warnings);
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides), warnings);
 
-        // The admin client must reach the same cluster as the producer.
+        warnAboutSurprises(clients, delivery);
+
+// The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides);
         reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
         Clients effective = connection.clientsFor(clients.propertiesWith(reach));
@@ -1216,7 +1218,23 @@ public class ResilientProducer implements Callable<Integer> {
         return effective;
     }
 
-    // ---- The output ----
+    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
+private void warnAboutSurprises(Clients clients, Delivery delivery) {
+EffectiveSettings effective = delivery.resolve(clients);
+var used = new TreeMap<>(Map.of("acks", effective.acks, "enable.idempotence", String.valueOf(effective.isIdempotent)));
+used.keySet().removeAll(delivery.overrides.keySet());
+used.forEach((name, value) -> {
+if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
+output.say("The producer uses %s=%s instead of the value in --command-config. To change that, use --command-property.", name, value);
+}
+});
+
+if (delivery.mode == Mode.RESILIENT && effective.acks.equals("all") && "false".equals(used.get("enable.idempotence"))) {
+output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
+}
+}
+
+// ---- The output ----
 
     // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
     record ProducerEvent(
@@ -1347,6 +1365,9 @@ public class ResilientProducer implements Callable<Integer> {
         private static final int MAX_LISTED_PARTITIONS = 16;
         private static final long NOTICE_DELAY_MS = 1_500;
 
+/** By default, the metadata shows the effect of a dead broker only after nine seconds. */
+private static final long SECOND_LOOK_DELAY_MS = 11_000;
+
         private final boolean printsEachRecord = !output.json && rate <= MAX_LINES_PER_SECOND;
 
         /** Without its partition, a late record looks reordered. Programs rely on the piped lines, though. */
@@ -1354,6 +1375,8 @@ public class ResilientProducer implements Callable<Integer> {
 
         private Clients clients;
         private volatile Stall currentStall;
+private volatile String reportedState;
+private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
         private boolean hasReportedSlowEvents;
         private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
         private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
@@ -1450,12 +1473,24 @@ public class ResilientProducer implements Callable<Integer> {
                     .exceptionally(e -> "");
             noticeDelay = new CompletableFuture<Void>().completeOnTimeout(null, NOTICE_DELAY_MS, MILLISECONDS);
             stallNotice = stallCause.thenAcceptBoth(noticeDelay, (cause, elapsed) -> {
-                String wait = " acknowledged no record for at least " + seconds(firstWait) + ".";
-                output.say("Writes stalled: " + namesOf(currentStall) + wait + cause);
-            });
-        }
+                String names = namesOf(currentStall);
+reportedState = names + "." + cause;
+output.say("Writes stalled: %s acknowledged no record for at least %s.%s", names, seconds(firstWait), cause);
+});
 
-        private String findCause() {
+Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
+secondLook = CompletableFuture.supplyAsync(this::findCause, later);
+secondLook.thenAcceptBoth(stallNotice, (cause, printed) -> reportChange(cause));
+}
+
+private void reportChange(String cause) {
+Stall stall = currentStall;
+if (stall != null && !reportedState.equals(namesOf(stall) + ". " + cause)) {
+output.say("The stall continues in %s. %s", namesOf(stall), cause);
+}
+}
+
+private String findCause() {
             return StallDiagnosis.explain(clients, List.of(topic));
         }
 
@@ -1475,7 +1510,8 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** If the cause hasn't been found yet, this prints the notice without it. */
         private void flushStallNotice() {
-            stallCause.complete("");
+            secondLook.cancel(false);
+stallCause.complete("");
             noticeDelay.complete(null);
             stallNotice.join();
         }

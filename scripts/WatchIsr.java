@@ -103,9 +103,8 @@ public class WatchIsr implements Callable<Integer> {
             names = "--interval",
             paramLabel = "DURATION",
             description =
-                    "How often to poll (default: 500ms). The partitions of a large cluster are polled less often, and"
-                            + " --until polls at least once a second.")
-    Duration interval = Duration.ofMillis(500);
+                    "How often to poll (default: 500ms). With --until, the interval is at most a second. In any case, the partitions of a large cluster are described less often.")
+Duration interval = Duration.ofMillis(500);
 
     @Mixin
     ConnectionOptions connection = new ConnectionOptions();
@@ -177,8 +176,13 @@ public class WatchIsr implements Callable<Integer> {
     /**
      * @param topics the topics to watch, or an empty set for all
      * @param waitsForCluster whether to keep polling if no broker is listening yet
+     * @param injectsFaults whether the caller may pause or disconnect the nodes, so that it can trust their silence
      */
-    public record Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {}
+    public record Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster, boolean injectsFaults) {
+public Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {
+this(topics, includesInternal, interval, waitsForCluster, false);
+}
+}
 
     public interface Listener {
         /** The first snapshot is a change from {@link Snapshot#EMPTY}. */
@@ -190,6 +194,7 @@ public class WatchIsr implements Callable<Integer> {
     /** Polls the metadata, the quorum and the ports in parallel, and combines the latest responses into snapshots. */
     private static final class Poller implements AutoCloseable {
         private static final int REQUEST_TIMEOUT_MS = 1_500;
+private static final int SLOW_REQUEST_TIMEOUT_MS = 5_000;
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /** A broker that hears from the controller is never more than this many metadata records behind. */
@@ -224,14 +229,16 @@ public class WatchIsr implements Callable<Integer> {
         private volatile String controllerAddresses = "";
         private volatile boolean areAllBrokersDown;
         private volatile long highestOffset = -1;
-        private int brokersTried;
+        private volatile long bootstrapNanos;
+private boolean trustsSilence;
+private int brokersTried;
         private int lastResponseMs;
 
         // A single advance may just mean that a more current broker responded, so progress takes two.
         private long lastAdvanceNanos = System.nanoTime();
         private long progressNanos = lastAdvanceNanos;
 
-        /** When a broker last showed that its metadata had stalled. A missing response doesn't show that. */
+        /** When the metadata was last known to have stalled. A missing response alone doesn't show that. */
         private long stallSeenNanos = lastAdvanceNanos;
 
         /** One broker's view of the cluster, and its position in the metadata log at a certain time. */
@@ -250,7 +257,10 @@ public class WatchIsr implements Callable<Integer> {
                     ? clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED)
                     : clients.usableAddresses();
 
-            Optional<RoundTrip> measured = clients.findRoundTrip();
+            bootstrapNanos = System.nanoTime();
+trustsSilence = settings.injectsFaults || LabCluster.isAt(clients.addresses());
+
+Optional<RoundTrip> measured = clients.findRoundTrip();
             roundTrip = measured.orElse(roundTrip);
             lastResponseMs = roundTrip.ms();
             return measured.isPresent() || !settings.waitsForCluster;
@@ -310,7 +320,12 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private Void requestSizes(int timeoutMs) throws Exception {
-            recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
+            try {
+recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
+} catch (ExecutionException e) {
+recoveries.forgetSizes(e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
+throw e;
+}
             return null;
         }
 
@@ -330,7 +345,7 @@ public class WatchIsr implements Callable<Integer> {
             // After a timeout, a request gets more time if something else shows that its node is only slow.
             int requestMs = roundTrip.forRequestMs(REQUEST_TIMEOUT_MS);
             int probeMs = roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
-            Set<Integer> running = runningNodes();
+            Set<Integer> running = quorum.failures == 0 || isAdvancing() ? runningNodes() : Set.of();
             metadata.start(pool, requestMs, limitMs());
             quorum.start(
                     pool, requestMs, isAdvancing() && quorum.failures >= MIN_QUORUM_ATTEMPTS ? limitMs() : requestMs);
@@ -362,7 +377,7 @@ public class WatchIsr implements Callable<Integer> {
                 highestOffset = latest.offset;
                 progressNanos = lastAdvanceNanos;
                 lastAdvanceNanos = System.nanoTime();
-            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS) {
+            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS && latest.askedNanos - stallSeenNanos > 0) {
                 stallSeenNanos = latest.askedNanos;
             }
 
@@ -378,11 +393,21 @@ public class WatchIsr implements Callable<Integer> {
             brokerAddresses = responding.isEmpty() ? brokerAddresses : responding;
             controllerAddresses = respondingAddresses(voters().values());
             areAllBrokersDown = latest.brokers.stream().allMatch(broker -> hasFailed(broker.id()));
+
+// If most nodes are down, there may be no broker left to show the stall.
+boolean isOverdue = (metadata.running != null || metadata.failures > 0) && millisSince(metadata.sinceNanos) > roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS);
+if (isOverdue && isMajorityDown() && !isCutOff()) {
+stallSeenNanos = System.nanoTime();
+}
         }
 
-        /** Returns true once every port has been tried, and it is known whether there is an active controller. */
+        boolean hasUntriedPorts() {
+return ports.values().stream().anyMatch(Poll::isUntried);
+}
+
+/** Returns true once every port has been tried, and it is known whether there is an active controller. */
         boolean isComplete() {
-            if (ports.isEmpty() || ports.values().stream().anyMatch(Poll::isUntried)) {
+            if (ports.isEmpty() || hasUntriedPorts()) {
                 return false;
             }
             return switch (judgeQuorum().status) {
@@ -410,7 +435,7 @@ public class WatchIsr implements Callable<Integer> {
                 boolean isHarmless = isOutOfReach
                         && !state.isLeaderless()
                         && Voters.followers(quorum.latest).contains(id);
-                if (!isHarmless && !poll.isUntried()) {
+                if (!isHarmless) {
                     nodes.put(id, portOf(id));
                 }
             });
@@ -429,7 +454,7 @@ public class WatchIsr implements Callable<Integer> {
             serving.removeIf(id -> nodes.get(id) != Port.ANSWERS || state.status == Status.LOST);
             trackRecoveries(latest.topics.partitions, serving);
 
-            Set<Integer> running = state.status == Status.ACTIVE ? runningNodes() : Set.of();
+            Set<Integer> running = state.isLeaderless() ? Set.of() : runningNodes();
             String time = Output.timestamp(Instant.now());
             return new Snapshot(
                     time, state, List.copyOf(unfenced), nodes, dedicated, running, latest.topics, recoveries.current());
@@ -442,7 +467,7 @@ public class WatchIsr implements Callable<Integer> {
             }
 
             if (recoveries.isDue()) {
-                sizes.start(pool, limitMs(), limitMs());
+                sizes.start(pool, roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS), limitMs());
             } else if (recoveries.current().isEmpty()) {
                 sizes.closeClient();
             }
@@ -461,7 +486,11 @@ public class WatchIsr implements Callable<Integer> {
                 }
             }
 
-            // A request that only times out may have been slow, so a missing leader takes further evidence.
+            if (isCutOff()) {
+return new Quorum(Status.UNKNOWN, -1, -1, quorum.since, known == null);
+}
+
+// A request that only times out may have been slow, so a missing leader takes further evidence.
             boolean lacksLeader = isLeaderDown
                     || isMajorityDown()
                     || isStalled()
@@ -488,10 +517,8 @@ public class WatchIsr implements Callable<Integer> {
                     voterIds().stream().filter(id -> portOf(id) == Port.ANSWERS).count();
             long limitMs = responding * 2 <= voterIds().size() ? 2 * REQUEST_TIMEOUT_MS : MAX_ELECTION_MS;
 
-            // If most nodes are down, there may be no broker left to show the stall.
-            long seenNanos = isMajorityDown() ? System.nanoTime() : stallSeenNanos;
-            long stallNanos = Math.min(seenNanos - progressNanos, seenNanos - quorum.sinceNanos);
-            return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
+            long stallNanos = Math.min(stallSeenNanos - progressNanos, stallSeenNanos - quorum.sinceNanos);
+return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
         }
 
         /** A controller's port that has never responded may be behind a firewall. */
@@ -511,11 +538,22 @@ public class WatchIsr implements Callable<Integer> {
             return voters().isEmpty() ? ports.keySet() : voters().keySet();
         }
 
-        private Set<Integer> runningNodes() {
-            return quorum.latest == null || quorum.failures > 0 ? Set.of() : Voters.runningNodes(quorum.latest);
-        }
+        /** If the quorum doesn't say who is running, a broker counts as alive until it is fenced. */
+private Set<Integer> runningNodes() {
+if (quorum.latest != null && quorum.failures == 0) {
+return Voters.runningNodes(quorum.latest);
+}
+List<Node> brokers = metadata.latest == null ? List.of() : metadata.latest.brokers;
+return brokers.stream().filter(broker -> !broker.isFenced()).map(Node::id).collect(toSet());
+}
 
-        /** Recognizes the errors with which a working cluster declines to describe its quorum. */
+/** If nothing arrives from a remote cluster, the likeliest cause is this client's own network. */
+private boolean isCutOff() {
+boolean isAnySilent = ports.values().stream().anyMatch(port -> port.latest != null && port.error != null && !(port.error instanceof ConnectException));
+return !trustsSilence && isAnySilent && ports.values().stream().allMatch(port -> port.failures > 0);
+}
+
+/** Recognizes the errors with which a working cluster declines to describe its quorum. */
         private static Optional<Status> rejection(Throwable error) {
             if (error instanceof UnsupportedVersionException) {
                 return Optional.of(Status.ZOOKEEPER);
@@ -546,6 +584,11 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private Admin newAdmin() {
+// The only bootstrap server that responded may have died before it named the other brokers.
+if (metadata.latest == null && millisSince(bootstrapNanos) > roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS)) {
+brokerAddresses = clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED);
+bootstrapNanos = System.nanoTime();
+}
             return clients.adminAt("bootstrap.servers", brokerAddresses, limitMs());
         }
 
@@ -682,7 +725,7 @@ public class WatchIsr implements Callable<Integer> {
         private Topics latest;
         private List<Node> latestBrokers;
         private long latestNanos;
-        private int describeMs;
+        private volatile int describeMs;
 
         private MinIsrs minIsrs;
         private MinIsrCap cap = MinIsrCap.UNKNOWN;
@@ -763,7 +806,7 @@ public class WatchIsr implements Callable<Integer> {
             Set<String> names =
                     partitions.stream().map(PartitionReplicas::topic).collect(toSet());
             int refreshMs = Math.max(MIN_REFRESH_MS, SETTINGS_REFRESH_MS_PER_TOPIC * names.size());
-            if (minIsrs == null || millisSince(settingsNanos) > refreshMs) {
+            if (minIsrs == null || millisSince(settingsNanos) > (minIsrs.hasFailure(RetriableException.class) ? MIN_REFRESH_MS : refreshMs)) {
                 long startNanos = System.nanoTime();
                 MinIsrs fresh = MinIsrs.query(admin, names, Math.max(timeoutMs, SLOWDOWN_TOLERATED * settingsMs));
                 minIsrs = minIsrs == null ? fresh : minIsrs.updatedWith(fresh, names);
@@ -780,9 +823,7 @@ public class WatchIsr implements Callable<Integer> {
             topicsWithSettings = names;
 
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            boolean isDenied =
-                    minIsrs.failures().values().stream().anyMatch(e -> e.getCause() instanceof AuthorizationException);
-            return isDenied ? Optional.of(Gap.MIN_ISR_DENIED) : Optional.empty();
+            return minIsrs.hasFailure(AuthorizationException.class) ? Optional.of(Gap.MIN_ISR_DENIED) : Optional.empty();
         }
 
         private void updateCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
@@ -871,7 +912,12 @@ public class WatchIsr implements Callable<Integer> {
             return all;
         }
 
-        void measure(Admin admin, int timeoutMs) throws InterruptedException {
+        synchronized void forgetSizes(Progress reason) {
+behind.forEach((id, partitions) -> measured.put(id, Recovery.withoutSize(id, partitions.size(), reason)));
+measuredNanos = System.nanoTime();
+}
+
+void measure(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
             Map<Integer, List<PartitionReplicas>> wanted;
             synchronized (this) {
                 wanted = behind;
@@ -880,20 +926,13 @@ public class WatchIsr implements Callable<Integer> {
             wanted.values().forEach(partitions -> partitions.forEach(partition -> brokers.add(partition.leader())));
 
             Map<Integer, Collection<LogDirDescription>> logDirs = new HashMap<>();
-            Progress withoutSizes = Progress.UNKNOWN;
             var responses = admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
-            for (var response : responses.descriptions().entrySet()) {
-                try {
-                    logDirs.put(response.getKey(), response.getValue().get().values());
-                } catch (ExecutionException e) {
-                    withoutSizes = e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN;
-                }
-            }
+responses.allDescriptions().get().forEach((id, byPath) -> logDirs.put(id, byPath.values()));
 
-            synchronized (this) {
+synchronized (this) {
                 for (var node : wanted.entrySet()) {
                     Recovery unknown =
-                            Recovery.withoutSize(node.getKey(), node.getValue().size(), withoutSizes);
+                            Recovery.withoutSize(node.getKey(), node.getValue().size(), Progress.UNKNOWN);
                     measured.put(
                             node.getKey(),
                             estimate(node.getKey(), node.getValue(), logDirs).orElse(unknown));
@@ -904,9 +943,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private Optional<Recovery> estimate(
                 int node, List<PartitionReplicas> partitions, Map<Integer, Collection<LogDirDescription>> logDirs) {
-            if (!logDirs.containsKey(node)) {
-                return Optional.empty();
-            }
+            
 
             boolean hasFailedDisk = logDirs.get(node).stream().anyMatch(logDir -> logDir.error() != null);
             long bytes = 0;
@@ -961,8 +998,8 @@ public class WatchIsr implements Callable<Integer> {
         /** With a longer interval, a wait could miss a state that passes. */
         private static final Duration MAX_WAIT_INTERVAL = Duration.ofSeconds(1);
 
-        /** A condition that holds at the deadline gets this long for its confirmation. */
-        private static final Duration CONFIRMATION_GRACE = Duration.ofSeconds(5);
+        /** A condition that holds at the deadline gets at least this long for its confirmation. */
+        private static final Duration MIN_CONFIRMATION_GRACE = Duration.ofSeconds(5);
 
         private final Supplier<Clients> connection;
         private final Settings settings;
@@ -971,6 +1008,7 @@ public class WatchIsr implements Callable<Integer> {
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
         private boolean isInDoubt;
+private Duration confirmationGrace;
 
         private enum Next {
             POLL_LATER,
@@ -1035,7 +1073,7 @@ public class WatchIsr implements Callable<Integer> {
                 if (lateNanos > 0) {
                     seenLate.add(now.watched);
                     boolean isRefuted = !holds && (seenLate.size() > 1 || !now.hasRespondingBroker());
-                    if (isRefuted || lateNanos > CONFIRMATION_GRACE.toNanos()) {
+                    if (isRefuted || lateNanos > confirmationGrace.toNanos()) {
                         String goal = condition instanceof Until ? "the state " + condition : "the expected state";
                         throw missed("The cluster didn't reach " + goal + " within " + timeout.toMillis() + " ms", now);
                     }
@@ -1044,7 +1082,7 @@ public class WatchIsr implements Callable<Integer> {
             });
         }
 
-        /** After the deadline, even an incomplete snapshot is used. */
+        /** After the deadline, a snapshot is used even if the state of the quorum is unknown. */
         private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
             try (Poller poller = new Poller(connection, settings)) {
@@ -1058,7 +1096,8 @@ public class WatchIsr implements Callable<Integer> {
                     poller.poll(startNanos + intervalBefore(next).toNanos());
 
                     boolean isComplete = poller.isComplete();
-                    if (isComplete || System.nanoTime() - deadlineNanos > 0) {
+                    if (isComplete || System.nanoTime() - deadlineNanos > 0 && !poller.hasUntriedPorts()) {
+confirmationGrace = MIN_CONFIRMATION_GRACE.plusMillis(2L * poller.topicReader.describeMs).plusMillis(poller.roundTrip.forHandshakeMs(0));
                         Snapshot now = poller.snapshot();
                         report(now, listener);
                         next = decision.apply(now, isComplete);
@@ -1180,7 +1219,7 @@ public class WatchIsr implements Callable<Integer> {
      *
      * @param brokers the brokers that are registered and not fenced
      * @param controllers the voters that aren't brokers
-     * @param running the nodes that the active controller has just heard from
+     * @param running the nodes that count as alive, even if this client can't reach them
      */
     public record Snapshot(
             String ts,
@@ -1274,7 +1313,25 @@ public class WatchIsr implements Callable<Integer> {
             return down;
         }
 
-        /** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
+        Map<NodeProblem, List<Integer>> nodeProblems() {
+Set<Integer> down = downBrokers();
+Set<Integer> troubled = new TreeSet<>(down);
+nodes.keySet().stream().filter(id -> !responds(id)).forEach(troubled::add);
+
+Function<Integer, NodeProblem> problem = id -> down.contains(id) ? problemOfBroker(id) : NodeProblem.SILENT;
+return troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
+}
+
+/** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
+private NodeProblem problemOfBroker(int id) {
+Port port = nodes.get(id);
+if (port == Port.ANSWERS || port != Port.REFUSES && running.contains(id)) {
+return NodeProblem.FENCED;
+}
+return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.DOWN;
+}
+
+/** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
         public boolean responds(int id) {
             return nodes.getOrDefault(id, Port.ANSWERS) == Port.ANSWERS;
         }
@@ -1321,7 +1378,7 @@ public class WatchIsr implements Callable<Integer> {
                     && controllers.equals(other.controllers)
                     && countsByTopic().equals(other.countsByTopic())
                     && reassigned().size() == other.reassigned().size()
-                    && partitionStates().equals(other.partitionStates());
+                    && nodeProblems().equals(other.nodeProblems()) && partitionStates().equals(other.partitionStates());
         }
 
         private List<?> partitionStates() {
@@ -1381,7 +1438,13 @@ public class WatchIsr implements Callable<Integer> {
         ZOOKEEPER
     }
 
-    public enum Port {
+    enum NodeProblem {
+DOWN,
+FENCED,
+SILENT
+}
+
+public enum Port {
         ANSWERS,
         REFUSES,
         SILENT;
@@ -1619,7 +1682,8 @@ public class WatchIsr implements Callable<Integer> {
         MANY_OFFLINE("%1$s partitions are offline, such as %2$s."),
         REFUSING("%2$s {1|refuses|refuse} acks=all."),
         MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
-        LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
+        STUCK("In %1$s {1|partition|partitions}, acks=all waits for a replica that is down."),
+LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
         OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
         REASSIGNED("%1$s {1|partition is|partitions are} being reassigned."),
         BEHIND("Node %2$s is behind in %1$s {1|partition|partitions}."),
@@ -1685,15 +1749,19 @@ public class WatchIsr implements Callable<Integer> {
             if (now.quorum.isLeaderless()) {
                 findings.add((now.alive() ? Sentence.NO_CONTROLLER : Sentence.QUORUM_LOST).with(1));
             }
-            nodesByProblem()
+            now.nodeProblems()
                     .forEach(
-                            (problem, ids) -> findings.add(problem.with(ids.size(), Phrases.firstOf(ids, ids.size()))));
+                            (problem, ids) -> findings.add(sentenceFor(problem).with(ids.size(), Phrases.firstOf(ids, ids.size()))));
 
             name(PartitionState.NO_LEADER, Sentence.OFFLINE, Sentence.MANY_OFFLINE)
                     .ifPresent(findings::add);
             name(PartitionState.UNDER_MIN_ISR, Sentence.REFUSING, Sentence.MANY_REFUSING)
                     .ifPresent(findings::add);
-            int atRisk = (int) partitionsAtRisk().count();
+            int stuck = (int) partitionsAtRisk().filter(this::isStuck).count();
+if (stuck > 0) {
+findings.add(Sentence.STUCK.with(stuck));
+}
+int atRisk = (int) partitionsAtRisk().count() - stuck;
             if (atRisk > 0) {
                 findings.add((atRisk < affected.size() ? Sentence.OTHERS_LACKING : Sentence.LACKING).with(atRisk));
             }
@@ -1756,25 +1824,20 @@ public class WatchIsr implements Callable<Integer> {
             return affected.stream().filter(partition -> !partition.state().blocksWrites());
         }
 
-        private Map<Sentence, List<Integer>> nodesByProblem() {
-            Set<Integer> down = now.downBrokers();
-            Set<Integer> troubled = new TreeSet<>(down);
-            now.nodes.keySet().stream().filter(id -> !now.responds(id)).forEach(troubled::add);
-            return troubled.stream()
-                    .collect(groupingBy(
-                            id -> down.contains(id) ? problemOfBroker(id) : Sentence.SILENT, TreeMap::new, toList()));
-        }
+        private static Sentence sentenceFor(NodeProblem problem) {
+return switch (problem) {
+case DOWN -> Sentence.DOWN;
+case FENCED -> Sentence.FENCED;
+case SILENT -> Sentence.SILENT;
+};
+}
 
-        /** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
-        private Sentence problemOfBroker(int id) {
-            Port port = now.nodes.get(id);
-            if (port == Port.ANSWERS || now.running.contains(id)) {
-                return Sentence.FENCED;
-            }
-            return port == Port.SILENT && !now.isFenced(id) ? Sentence.SILENT : Sentence.DOWN;
-        }
+/** Only a controller can remove a dead replica from an ISR. Until then, acks=all waits for that replica. */
+private boolean isStuck(AffectedPartition partition) {
+return !now.alive() && partition.liveIsr().size() < partition.replicas().isr().size();
+}
 
-        private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
+private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
             List<String> names = affected.stream()
                     .filter(partition -> partition.state() == state)
                     .map(AffectedPartition::name)

@@ -1,5 +1,10 @@
 package scripts;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.HashSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -281,4 +286,44 @@ class IsrWatcherTest {
         long allowed = 1 + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() / 3;
         assertTrue(Set.copyOf(responses).size() <= allowed, responses.toString());
     }
+
+@Test
+void aDeadlineDuringTheFirstProbeOfAPausedBrokerIsNotASuccess() throws Exception {
+try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
+
+int code = run("--once", "--until", "in-sync", "--timeout", "700ms").code();
+
+assertTrue(code == Cli.MISSED || code == Cli.UNREACHABLE, "The exit code was " + code);
+}
+}
+
+@Test
+void withoutAViewOfTheQuorumAnUnreachableBrokerCountsUntilItIsFenced() throws Exception {
+brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+brokers.isMetadataAdvancing = true;
+brokers.portOfThird = OptionalInt.of(1);
+
+assertEquals(List.of(), watcher.snapshot().affected());
+}
+
+@Tag("slow")
+@Test
+@Timeout(120)
+void aNetworkThatSlowsDownIsNotALostQuorum() throws Exception {
+brokers.isMetadataAdvancing = true;
+Set<WatchIsr.Status> seen = new HashSet<>();
+
+var isBack = new AtomicBoolean();
+watcher.watchUntil(isBack::get, new WatchIsr.Listener() {
+@Override
+public void onSnapshot(Snapshot now) {
+brokers.responseDelayMs = 1_600;
+seen.add(now.quorum().status());
+assertFalse(now.quorum().isLeaderless(), now.toString());
+assertEquals(List.of(), now.affected());
+isBack.set(seen.size() > 1 && now.controller() == 2);
+}
+});
+}
 }

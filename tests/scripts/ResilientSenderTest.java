@@ -1,5 +1,6 @@
 package scripts;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -190,7 +191,18 @@ class ResilientSenderTest {
                 err.toString());
     }
 
-    @Test
+    @Tag("slow")
+@Test
+void looksForTheCauseAgainAfterTheBrokerIsFenced() throws Exception {
+report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
+TestCluster.await("the notice", () -> err.toString().contains("Writes stalled"));
+
+brokers.isr = List.of(1);
+
+TestCluster.await("the cause", () -> err.toString().contains("The stall continues in partition 0 of t. t-0, t-1, t-2 are under min ISR"));
+}
+
+@Test
     void anErrorReportsItsRecordsOwnWait() {
         Report report = report();
 

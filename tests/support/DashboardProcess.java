@@ -14,9 +14,9 @@ import scripts.lib.core.events.Event;
 
 /** Runs the dashboard in its own JVM, and reads the data that it serves to its page. */
 public final class DashboardProcess implements AutoCloseable {
-    private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:\\d+/");
+    private static final Pattern ADDRESS = Pattern.compile("http:\\S+:\\d+/");
 
-    private final TestCluster.Child child;
+private final TestCluster.Child child;
     private final URI address;
 
     public DashboardProcess(Map<String, String> environment, String... args) throws Exception {

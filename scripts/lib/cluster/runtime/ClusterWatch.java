@@ -207,7 +207,7 @@ public class ClusterWatch {
     }
 
     private WatchIsr.Watcher newWatcher(Cli.Common connection) {
-        var settings = new WatchIsr.Settings(Set.copyOf(topics), false, ISR_INTERVAL, false);
+        var settings = new WatchIsr.Settings(Set.copyOf(topics), false, ISR_INTERVAL, false, true);
         return new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
     }
 

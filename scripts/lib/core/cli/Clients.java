@@ -135,7 +135,7 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
     }
 
     /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-    private int patienceMs() {
+    public int patienceMs() {
         return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
     }
 

@@ -93,7 +93,11 @@ public record MinIsrs(
         return merged;
     }
 
-    /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+    public boolean hasFailure(Class<? extends Exception> type) {
+return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+}
+
+/** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
     public boolean exceedsReplicasOf(PartitionReplicas partition) {
         return configuredFor(partition) > partition.replicas().size();
     }

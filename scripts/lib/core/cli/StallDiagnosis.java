@@ -2,6 +2,7 @@
 
 package scripts.lib.core.cli;
 
+import org.apache.kafka.common.errors.AuthorizationException;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
@@ -18,6 +19,7 @@ public final class StallDiagnosis {
     private final List<String> topics;
     private final List<Node> brokers = new ArrayList<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
+private boolean isMinIsrDenied;
 
     private StallDiagnosis(Clients clients, List<String> topics) {
         this.clients = clients;
@@ -50,7 +52,8 @@ public final class StallDiagnosis {
             }
 
             MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
-            MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+            isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
+MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
         } catch (ExecutionException | RuntimeException e) {
             // The bootstrap addresses can still be probed.
@@ -83,7 +86,7 @@ public final class StallDiagnosis {
         if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
             describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
             if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
-                sentences.add("Replicas are missing, and the min ISR is unknown. Reading it needs DESCRIBE_CONFIGS.");
+                sentences.add("Replicas are missing, and the min ISR is unknown." + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
             }
         }
 
@@ -92,7 +95,8 @@ public final class StallDiagnosis {
         }
         if (sentences.isEmpty()) {
             String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
-            sentences.add("No cause was found. Run '" + watch + "' to follow the replicas.");
+            String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
+sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
         }
         return String.join(" ", sentences);
     }

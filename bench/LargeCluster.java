@@ -1,3 +1,5 @@
+package bench;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
 
-/** Compares {@code watch-isr --once} with Apache's TopicCommand on 1,000 topics with 5,000 partitions. It needs Linux. */
+/** Compares {@code watch-isr --once} with Apache's TopicCommand on 1,000 topics with 5,000 partitions, on Linux. */
 class LargeCluster {
     private static final int TOPICS_PER_STEP = 100;
     private static final int STEPS = 10;

@@ -473,7 +473,8 @@ public class CreateTopic implements Callable<Integer> {
                         + " to the request to create topic " + topic + ". The command can reach " + responding.size()
                         + " of " + nodes.size() + (nodes.size() == 1 ? " node (" : " nodes (")
                         + nodeList(ClusterNodes.ids(responding))
-                        + "). The topic hasn't been created" + (validatesOnly ? "." : ", but the request may still take effect later.");
+                        + "). The topic hasn't been created"
+                        + (validatesOnly ? "." : ", but the request may still take effect later.");
                 throw new Exit(NO_CONTROLLER, message);
             }
         }
@@ -939,7 +940,9 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+            // Any other state comes from a server that has responded in time.
+            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
             if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
                 found = probePatiently(found);
             }
@@ -992,7 +995,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        private int patienceMs() {
+        public int patienceMs() {
             return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
@@ -1607,8 +1610,8 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-         * forgets the group's earlier options if the user repeats one.
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+         * silently forgets the group's earlier options if the user repeats one.
          */
         private static Optional<String> mixinTitle(
                 CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
@@ -1807,7 +1810,8 @@ public class CreateTopic implements Callable<Integer> {
                 return message;
             }
 
-            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
             return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
                     .matcher(message)
                     .replaceAll(suggestion -> {
@@ -2011,7 +2015,9 @@ public class CreateTopic implements Callable<Integer> {
         private static final DateTimeFormatter TIMESTAMP =
                 new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        /**
+         * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+         */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -2038,8 +2044,8 @@ public class CreateTopic implements Callable<Integer> {
         Function<String, List<String>> optionsForAdvice = command -> List.of();
 
         // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
+        PrintWriter originalOut;
+        PrintWriter originalErr;
         private volatile int errorColumns;
 
         private final EventFile eventFile = new EventFile();
@@ -2178,7 +2184,9 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    /**
+     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+     */
     public record RoundTrip(int ms) {
         /** A request on a new TCP connection takes two round trips. The rest is a margin. */
         private static final int PER_REQUEST = 4;

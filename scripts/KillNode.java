@@ -231,18 +231,18 @@ public class KillNode implements Callable<Integer> {
         }
 
         // The check has its own thread, so that a slow probe doesn't prolong the fault.
-FutureTask<Void> effectCheck = new FutureTask<>(() -> {
-report.warnAbout(injector.findUnaffected(mode));
-return null;
-});
-try {
+        FutureTask<Void> effectCheck = new FutureTask<>(() -> {
+            report.warnAbout(injector.findUnaffected(mode));
+            return null;
+        });
+        try {
             report.printImpact(injector.inject(fault, report));
             output.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", lasting.toMillis() / 1e3);
             Daemons.start("effect-check", effectCheck);
-Thread.sleep(lasting.toMillis());
-} finally {
-effectCheck.cancel(true);
-injector.restore(injector.affected(), report);
+            Thread.sleep(lasting.toMillis());
+        } finally {
+            effectCheck.cancel(true);
+            injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
         injector.awaitResponses(noWait ? List.of() : injector.affected());
@@ -369,8 +369,8 @@ injector.restore(injector.affected(), report);
             List<Target> responding = new ArrayList<>(affected);
             do {
                 responding.removeIf(node -> !Endpoint.respondsAs(node.toNode(), PROBE_TIMEOUT_MS, clients.protocol()));
-            Thread.sleep(responding.isEmpty() ? 0 : RETRY_INTERVAL_MS);
-} while (!responding.isEmpty() && System.nanoTime() - deadlineNanos < 0);
+                Thread.sleep(responding.isEmpty() ? 0 : RETRY_INTERVAL_MS);
+            } while (!responding.isEmpty() && System.nanoTime() - deadlineNanos < 0);
             return responding;
         }
 
@@ -1920,7 +1920,9 @@ injector.restore(injector.affected(), report);
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+            // Any other state comes from a server that has responded in time.
+            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
             if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
                 found = probePatiently(found);
             }
@@ -1973,7 +1975,7 @@ injector.restore(injector.affected(), report);
         }
 
         /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        private int patienceMs() {
+        public int patienceMs() {
             return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
@@ -2050,8 +2052,8 @@ injector.restore(injector.affected(), report);
         private static final int MAX_CLIENTS = 4;
 
         /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
-         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
+         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
          *
          * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
          */
@@ -2717,8 +2719,8 @@ injector.restore(injector.affected(), report);
         }
 
         /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-         * forgets the group's earlier options if the user repeats one.
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+         * silently forgets the group's earlier options if the user repeats one.
          */
         private static Optional<String> mixinTitle(
                 CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
@@ -3087,7 +3089,8 @@ injector.restore(injector.affected(), report);
                 return message;
             }
 
-            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
             return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
                     .matcher(message)
                     .replaceAll(suggestion -> {
@@ -3313,8 +3316,8 @@ injector.restore(injector.affected(), report);
         }
 
         /**
-         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its own
-         * value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
+         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
+         * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
          */
         public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
                 throws ExecutionException, InterruptedException {
@@ -3520,7 +3523,9 @@ injector.restore(injector.affected(), report);
         private static final DateTimeFormatter TIMESTAMP =
                 new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        /**
+         * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+         */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -3547,8 +3552,8 @@ injector.restore(injector.affected(), report);
         Function<String, List<String>> optionsForAdvice = command -> List.of();
 
         // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
+        PrintWriter originalOut;
+        PrintWriter originalErr;
         private volatile int errorColumns;
 
         private final EventFile eventFile = new EventFile();
@@ -3668,13 +3673,13 @@ injector.restore(injector.affected(), report);
     }
 
     /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
-     * the rules in this record.
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
      *
      * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
      * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
-     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
      */
@@ -3722,7 +3727,9 @@ injector.restore(injector.affected(), report);
             return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
         }
 
-        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
         public boolean isOnline() {
             return leader >= 0 || isr.size() > 1;
         }
@@ -3734,7 +3741,9 @@ injector.restore(injector.affected(), report);
                     : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
         }
 
-        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
         public List<Integer> missing(Set<Integer> downBrokers) {
             List<Integer> liveIsr = liveIsr(downBrokers);
             return replicas.stream()
@@ -3785,7 +3794,9 @@ injector.restore(injector.affected(), report);
         }
     }
 
-    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
     public enum PartitionState {
         NO_LEADER,
         UNDER_MIN_ISR,
@@ -3820,7 +3831,9 @@ injector.restore(injector.affected(), report);
         }
     }
 
-    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    /**
+     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+     */
     public record RoundTrip(int ms) {
         /** A request on a new TCP connection takes two round trips. The rest is a margin. */
         private static final int PER_REQUEST = 4;

@@ -1878,7 +1878,9 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool. */
+    /**
+     * A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool.
+     */
     public static final String LINE_BREAK = "\\r?\\n";
 
     /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
@@ -2553,7 +2555,9 @@ public class PerfTest implements Callable<Integer> {
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+            // Any other state comes from a server that has responded in time.
+            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
             if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
                 found = probePatiently(found);
             }
@@ -2606,7 +2610,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        private int patienceMs() {
+        public int patienceMs() {
             return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
@@ -2673,8 +2677,8 @@ public class PerfTest implements Callable<Integer> {
         private static final int MAX_CLIENTS = 4;
 
         /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
-         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
+         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
          *
          * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
          */
@@ -3283,8 +3287,8 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-         * forgets the group's earlier options if the user repeats one.
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+         * silently forgets the group's earlier options if the user repeats one.
          */
         private static Optional<String> mixinTitle(
                 CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
@@ -3475,7 +3479,8 @@ public class PerfTest implements Callable<Integer> {
                 return message;
             }
 
-            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
             return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
                     .matcher(message)
                     .replaceAll(suggestion -> {
@@ -3700,6 +3705,10 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+        }
+
         /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
         public boolean exceedsReplicasOf(PartitionReplicas partition) {
             return configuredFor(partition) > partition.replicas().size();
@@ -3798,7 +3807,9 @@ public class PerfTest implements Callable<Integer> {
         private static final DateTimeFormatter TIMESTAMP =
                 new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        /**
+         * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+         */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -3825,8 +3836,8 @@ public class PerfTest implements Callable<Integer> {
         Function<String, List<String>> optionsForAdvice = command -> List.of();
 
         // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
+        PrintWriter originalOut;
+        PrintWriter originalErr;
         private volatile int errorColumns;
 
         private final EventFile eventFile = new EventFile();
@@ -3929,13 +3940,13 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
-     * the rules in this record.
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
      *
      * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
      * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
-     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
      */
@@ -3983,7 +3994,9 @@ public class PerfTest implements Callable<Integer> {
             return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
         }
 
-        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
         public boolean isOnline() {
             return leader >= 0 || isr.size() > 1;
         }
@@ -3995,7 +4008,9 @@ public class PerfTest implements Callable<Integer> {
                     : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
         }
 
-        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
         public List<Integer> missing(Set<Integer> downBrokers) {
             List<Integer> liveIsr = liveIsr(downBrokers);
             return replicas.stream()
@@ -4036,7 +4051,9 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
     public enum PartitionState {
         NO_LEADER,
         UNDER_MIN_ISR,
@@ -4071,7 +4088,9 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    /**
+     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+     */
     public record RoundTrip(int ms) {
         /** A request on a new TCP connection takes two round trips. The rest is a margin. */
         private static final int PER_REQUEST = 4;
@@ -4258,6 +4277,7 @@ public class PerfTest implements Callable<Integer> {
         private final List<String> topics;
         private final List<Node> brokers = new ArrayList<>();
         private final List<PartitionReplicas> partitions = new ArrayList<>();
+        private boolean isMinIsrDenied;
 
         private StallDiagnosis(Clients clients, List<String> topics) {
             this.clients = clients;
@@ -4291,6 +4311,7 @@ public class PerfTest implements Callable<Integer> {
                 }
 
                 MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
+                isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
                 MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
                 partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
             } catch (ExecutionException | RuntimeException e) {
@@ -4324,8 +4345,8 @@ public class PerfTest implements Callable<Integer> {
             if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
                 describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
                 if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
-                    sentences.add(
-                            "Replicas are missing, and the min ISR is unknown. Reading it needs DESCRIBE_CONFIGS.");
+                    sentences.add("Replicas are missing, and the min ISR is unknown."
+                            + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
                 }
             }
 
@@ -4334,7 +4355,8 @@ public class PerfTest implements Callable<Integer> {
             }
             if (sentences.isEmpty()) {
                 String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
-                sentences.add("No cause was found. Run '" + watch + "' to follow the replicas.");
+                String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
+                sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
             }
             return String.join(" ", sentences);
         }

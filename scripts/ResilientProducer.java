@@ -1210,7 +1210,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         warnAboutSurprises(clients, delivery);
 
-// The admin client must reach the same cluster as the producer.
+        // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides);
         reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
         Clients effective = connection.clientsFor(clients.propertiesWith(reach));
@@ -1219,22 +1219,28 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-private void warnAboutSurprises(Clients clients, Delivery delivery) {
-EffectiveSettings effective = delivery.resolve(clients);
-var used = new TreeMap<>(Map.of("acks", effective.acks, "enable.idempotence", String.valueOf(effective.isIdempotent)));
-used.keySet().removeAll(delivery.overrides.keySet());
-used.forEach((name, value) -> {
-if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-output.say("The producer uses %s=%s instead of the value in --command-config. To change that, use --command-property.", name, value);
-}
-});
+    private void warnAboutSurprises(Clients clients, Delivery delivery) {
+        EffectiveSettings effective = delivery.resolve(clients);
+        var used = new TreeMap<>(
+                Map.of("acks", effective.acks, "enable.idempotence", String.valueOf(effective.isIdempotent)));
+        used.keySet().removeAll(delivery.overrides.keySet());
+        used.forEach((name, value) -> {
+            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
+                output.say(
+                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
+                                + " --command-property.",
+                        name, value);
+            }
+        });
 
-if (delivery.mode == Mode.RESILIENT && effective.acks.equals("all") && "false".equals(used.get("enable.idempotence"))) {
-output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
-}
-}
+        if (delivery.mode == Mode.RESILIENT
+                && effective.acks.equals("all")
+                && "false".equals(used.get("enable.idempotence"))) {
+            output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
+        }
+    }
 
-// ---- The output ----
+    // ---- The output ----
 
     // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
     record ProducerEvent(
@@ -1269,7 +1275,9 @@ output.say("Kafka has turned idempotence off, because the producer's other prope
         private static final long MIN_STALL_MS = 1_000;
         private static final int MIN_STALL_RECORDS = 3;
 
-        /** If the disk can't keep up, the producer waits at this backlog, instead of losing events or filling the heap. */
+        /**
+         * If the disk can't keep up, the producer waits at this backlog, instead of losing events or filling the heap.
+         */
         static final int MAX_QUEUED_EVENTS = 50_000;
 
         private final Settings settings;
@@ -1365,8 +1373,8 @@ output.say("Kafka has turned idempotence off, because the producer's other prope
         private static final int MAX_LISTED_PARTITIONS = 16;
         private static final long NOTICE_DELAY_MS = 1_500;
 
-/** By default, the metadata shows the effect of a dead broker only after nine seconds. */
-private static final long SECOND_LOOK_DELAY_MS = 11_000;
+        /** By default, the metadata shows the effect of a dead broker only after nine seconds. */
+        private static final long SECOND_LOOK_DELAY_MS = 11_000;
 
         private final boolean printsEachRecord = !output.json && rate <= MAX_LINES_PER_SECOND;
 
@@ -1375,8 +1383,8 @@ private static final long SECOND_LOOK_DELAY_MS = 11_000;
 
         private Clients clients;
         private volatile Stall currentStall;
-private volatile String reportedState;
-private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
+        private volatile String reportedState;
+        private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
         private boolean hasReportedSlowEvents;
         private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
         private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
@@ -1474,23 +1482,25 @@ private volatile CompletableFuture<String> secondLook = new CompletableFuture<>(
             noticeDelay = new CompletableFuture<Void>().completeOnTimeout(null, NOTICE_DELAY_MS, MILLISECONDS);
             stallNotice = stallCause.thenAcceptBoth(noticeDelay, (cause, elapsed) -> {
                 String names = namesOf(currentStall);
-reportedState = names + "." + cause;
-output.say("Writes stalled: %s acknowledged no record for at least %s.%s", names, seconds(firstWait), cause);
-});
+                reportedState = names + "." + cause;
+                output.say(
+                        "Writes stalled: %s acknowledged no record for at least %s.%s",
+                        names, seconds(firstWait), cause);
+            });
 
-Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
-secondLook = CompletableFuture.supplyAsync(this::findCause, later);
-secondLook.thenAcceptBoth(stallNotice, (cause, printed) -> reportChange(cause));
-}
+            Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
+            secondLook = CompletableFuture.supplyAsync(this::findCause, later);
+            secondLook.thenAcceptBoth(stallNotice, (cause, printed) -> reportChange(cause));
+        }
 
-private void reportChange(String cause) {
-Stall stall = currentStall;
-if (stall != null && !reportedState.equals(namesOf(stall) + ". " + cause)) {
-output.say("The stall continues in %s. %s", namesOf(stall), cause);
-}
-}
+        private void reportChange(String cause) {
+            Stall stall = currentStall;
+            if (stall != null && !reportedState.equals(namesOf(stall) + ". " + cause)) {
+                output.say("The stall continues in %s. %s", namesOf(stall), cause);
+            }
+        }
 
-private String findCause() {
+        private String findCause() {
             return StallDiagnosis.explain(clients, List.of(topic));
         }
 
@@ -1511,7 +1521,7 @@ private String findCause() {
         /** If the cause hasn't been found yet, this prints the notice without it. */
         private void flushStallNotice() {
             secondLook.cancel(false);
-stallCause.complete("");
+            stallCause.complete("");
             noticeDelay.complete(null);
             stallNotice.join();
         }
@@ -1799,7 +1809,9 @@ stallCause.complete("");
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+            // Any other state comes from a server that has responded in time.
+            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
             if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
                 found = probePatiently(found);
             }
@@ -1852,7 +1864,7 @@ stallCause.complete("");
         }
 
         /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        private int patienceMs() {
+        public int patienceMs() {
             return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
@@ -1919,8 +1931,8 @@ stallCause.complete("");
         private static final int MAX_CLIENTS = 4;
 
         /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
-         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
+         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
          *
          * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
          */
@@ -2534,8 +2546,8 @@ stallCause.complete("");
         }
 
         /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-         * forgets the group's earlier options if the user repeats one.
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+         * silently forgets the group's earlier options if the user repeats one.
          */
         private static Optional<String> mixinTitle(
                 CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
@@ -2726,7 +2738,8 @@ stallCause.complete("");
                 return message;
             }
 
-            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
             return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
                     .matcher(message)
                     .replaceAll(suggestion -> {
@@ -2951,6 +2964,10 @@ stallCause.complete("");
             }
         }
 
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+        }
+
         /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
         public boolean exceedsReplicasOf(PartitionReplicas partition) {
             return configuredFor(partition) > partition.replicas().size();
@@ -3049,7 +3066,9 @@ stallCause.complete("");
         private static final DateTimeFormatter TIMESTAMP =
                 new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        /**
+         * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+         */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -3076,8 +3095,8 @@ stallCause.complete("");
         Function<String, List<String>> optionsForAdvice = command -> List.of();
 
         // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
+        PrintWriter originalOut;
+        PrintWriter originalErr;
         private volatile int errorColumns;
 
         private final EventFile eventFile = new EventFile();
@@ -3180,13 +3199,13 @@ stallCause.complete("");
     }
 
     /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
-     * the rules in this record.
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
      *
      * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
      * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
-     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
      */
@@ -3234,7 +3253,9 @@ stallCause.complete("");
             return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
         }
 
-        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
         public boolean isOnline() {
             return leader >= 0 || isr.size() > 1;
         }
@@ -3246,7 +3267,9 @@ stallCause.complete("");
                     : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
         }
 
-        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
         public List<Integer> missing(Set<Integer> downBrokers) {
             List<Integer> liveIsr = liveIsr(downBrokers);
             return replicas.stream()
@@ -3287,7 +3310,9 @@ stallCause.complete("");
         }
     }
 
-    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
     public enum PartitionState {
         NO_LEADER,
         UNDER_MIN_ISR,
@@ -3429,7 +3454,9 @@ stallCause.complete("");
         }
     }
 
-    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    /**
+     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+     */
     public record RoundTrip(int ms) {
         /** A request on a new TCP connection takes two round trips. The rest is a margin. */
         private static final int PER_REQUEST = 4;
@@ -3616,6 +3643,7 @@ stallCause.complete("");
         private final List<String> topics;
         private final List<Node> brokers = new ArrayList<>();
         private final List<PartitionReplicas> partitions = new ArrayList<>();
+        private boolean isMinIsrDenied;
 
         private StallDiagnosis(Clients clients, List<String> topics) {
             this.clients = clients;
@@ -3649,6 +3677,7 @@ stallCause.complete("");
                 }
 
                 MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
+                isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
                 MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
                 partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
             } catch (ExecutionException | RuntimeException e) {
@@ -3682,8 +3711,8 @@ stallCause.complete("");
             if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
                 describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
                 if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
-                    sentences.add(
-                            "Replicas are missing, and the min ISR is unknown. Reading it needs DESCRIBE_CONFIGS.");
+                    sentences.add("Replicas are missing, and the min ISR is unknown."
+                            + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
                 }
             }
 
@@ -3692,7 +3721,8 @@ stallCause.complete("");
             }
             if (sentences.isEmpty()) {
                 String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
-                sentences.add("No cause was found. Run '" + watch + "' to follow the replicas.");
+                String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
+                sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
             }
             return String.join(" ", sentences);
         }

@@ -103,8 +103,9 @@ public class WatchIsr implements Callable<Integer> {
             names = "--interval",
             paramLabel = "DURATION",
             description =
-                    "How often to poll (default: 500ms). With --until, the interval is at most a second. In any case, the partitions of a large cluster are described less often.")
-Duration interval = Duration.ofMillis(500);
+                    "How often to poll (default: 500ms). With --until, the interval is at most a second. In any case,"
+                            + " the partitions of a large cluster are described less often.")
+    Duration interval = Duration.ofMillis(500);
 
     @Mixin
     ConnectionOptions connection = new ConnectionOptions();
@@ -178,11 +179,16 @@ Duration interval = Duration.ofMillis(500);
      * @param waitsForCluster whether to keep polling if no broker is listening yet
      * @param injectsFaults whether the caller may pause or disconnect the nodes, so that it can trust their silence
      */
-    public record Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster, boolean injectsFaults) {
-public Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {
-this(topics, includesInternal, interval, waitsForCluster, false);
-}
-}
+    public record Settings(
+            Set<String> topics,
+            boolean includesInternal,
+            Duration interval,
+            boolean waitsForCluster,
+            boolean injectsFaults) {
+        public Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {
+            this(topics, includesInternal, interval, waitsForCluster, false);
+        }
+    }
 
     public interface Listener {
         /** The first snapshot is a change from {@link Snapshot#EMPTY}. */
@@ -194,7 +200,7 @@ this(topics, includesInternal, interval, waitsForCluster, false);
     /** Polls the metadata, the quorum and the ports in parallel, and combines the latest responses into snapshots. */
     private static final class Poller implements AutoCloseable {
         private static final int REQUEST_TIMEOUT_MS = 1_500;
-private static final int SLOW_REQUEST_TIMEOUT_MS = 5_000;
+        private static final int SLOW_REQUEST_TIMEOUT_MS = 5_000;
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /** A broker that hears from the controller is never more than this many metadata records behind. */
@@ -230,8 +236,8 @@ private static final int SLOW_REQUEST_TIMEOUT_MS = 5_000;
         private volatile boolean areAllBrokersDown;
         private volatile long highestOffset = -1;
         private volatile long bootstrapNanos;
-private boolean trustsSilence;
-private int brokersTried;
+        private boolean trustsSilence;
+        private int brokersTried;
         private int lastResponseMs;
 
         // A single advance may just mean that a more current broker responded, so progress takes two.
@@ -258,9 +264,9 @@ private int brokersTried;
                     : clients.usableAddresses();
 
             bootstrapNanos = System.nanoTime();
-trustsSilence = settings.injectsFaults || LabCluster.isAt(clients.addresses());
+            trustsSilence = settings.injectsFaults || LabCluster.isAt(clients.addresses());
 
-Optional<RoundTrip> measured = clients.findRoundTrip();
+            Optional<RoundTrip> measured = clients.findRoundTrip();
             roundTrip = measured.orElse(roundTrip);
             lastResponseMs = roundTrip.ms();
             return measured.isPresent() || !settings.waitsForCluster;
@@ -321,11 +327,12 @@ Optional<RoundTrip> measured = clients.findRoundTrip();
 
         private Void requestSizes(int timeoutMs) throws Exception {
             try {
-recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
-} catch (ExecutionException e) {
-recoveries.forgetSizes(e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
-throw e;
-}
+                recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
+            } catch (ExecutionException e) {
+                recoveries.forgetSizes(
+                        e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
+                throw e;
+            }
             return null;
         }
 
@@ -377,7 +384,8 @@ throw e;
                 highestOffset = latest.offset;
                 progressNanos = lastAdvanceNanos;
                 lastAdvanceNanos = System.nanoTime();
-            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS && latest.askedNanos - stallSeenNanos > 0) {
+            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS
+                    && latest.askedNanos - stallSeenNanos > 0) {
                 stallSeenNanos = latest.askedNanos;
             }
 
@@ -394,18 +402,19 @@ throw e;
             controllerAddresses = respondingAddresses(voters().values());
             areAllBrokersDown = latest.brokers.stream().allMatch(broker -> hasFailed(broker.id()));
 
-// If most nodes are down, there may be no broker left to show the stall.
-boolean isOverdue = (metadata.running != null || metadata.failures > 0) && millisSince(metadata.sinceNanos) > roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS);
-if (isOverdue && isMajorityDown() && !isCutOff()) {
-stallSeenNanos = System.nanoTime();
-}
+            // If most nodes are down, there may be no broker left to show the stall.
+            boolean isOverdue = (metadata.running != null || metadata.failures > 0)
+                    && millisSince(metadata.sinceNanos) > roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS);
+            if (isOverdue && isMajorityDown() && !isCutOff()) {
+                stallSeenNanos = System.nanoTime();
+            }
         }
 
         boolean hasUntriedPorts() {
-return ports.values().stream().anyMatch(Poll::isUntried);
-}
+            return ports.values().stream().anyMatch(Poll::isUntried);
+        }
 
-/** Returns true once every port has been tried, and it is known whether there is an active controller. */
+        /** Returns true once every port has been tried, and it is known whether there is an active controller. */
         boolean isComplete() {
             if (ports.isEmpty() || hasUntriedPorts()) {
                 return false;
@@ -487,10 +496,10 @@ return ports.values().stream().anyMatch(Poll::isUntried);
             }
 
             if (isCutOff()) {
-return new Quorum(Status.UNKNOWN, -1, -1, quorum.since, known == null);
-}
+                return new Quorum(Status.UNKNOWN, -1, -1, quorum.since, known == null);
+            }
 
-// A request that only times out may have been slow, so a missing leader takes further evidence.
+            // A request that only times out may have been slow, so a missing leader takes further evidence.
             boolean lacksLeader = isLeaderDown
                     || isMajorityDown()
                     || isStalled()
@@ -518,7 +527,7 @@ return new Quorum(Status.UNKNOWN, -1, -1, quorum.since, known == null);
             long limitMs = responding * 2 <= voterIds().size() ? 2 * REQUEST_TIMEOUT_MS : MAX_ELECTION_MS;
 
             long stallNanos = Math.min(stallSeenNanos - progressNanos, stallSeenNanos - quorum.sinceNanos);
-return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
+            return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
         }
 
         /** A controller's port that has never responded may be behind a firewall. */
@@ -539,21 +548,26 @@ return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitM
         }
 
         /** If the quorum doesn't say who is running, a broker counts as alive until it is fenced. */
-private Set<Integer> runningNodes() {
-if (quorum.latest != null && quorum.failures == 0) {
-return Voters.runningNodes(quorum.latest);
-}
-List<Node> brokers = metadata.latest == null ? List.of() : metadata.latest.brokers;
-return brokers.stream().filter(broker -> !broker.isFenced()).map(Node::id).collect(toSet());
-}
+        private Set<Integer> runningNodes() {
+            if (quorum.latest != null && quorum.failures == 0) {
+                return Voters.runningNodes(quorum.latest);
+            }
+            List<Node> brokers = metadata.latest == null ? List.of() : metadata.latest.brokers;
+            return brokers.stream()
+                    .filter(broker -> !broker.isFenced())
+                    .map(Node::id)
+                    .collect(toSet());
+        }
 
-/** If nothing arrives from a remote cluster, the likeliest cause is this client's own network. */
-private boolean isCutOff() {
-boolean isAnySilent = ports.values().stream().anyMatch(port -> port.latest != null && port.error != null && !(port.error instanceof ConnectException));
-return !trustsSilence && isAnySilent && ports.values().stream().allMatch(port -> port.failures > 0);
-}
+        /** If nothing arrives from a remote cluster, the likeliest cause is this client's own network. */
+        private boolean isCutOff() {
+            boolean isAnySilent = ports.values().stream()
+                    .anyMatch(port ->
+                            port.latest != null && port.error != null && !(port.error instanceof ConnectException));
+            return !trustsSilence && isAnySilent && ports.values().stream().allMatch(port -> port.failures > 0);
+        }
 
-/** Recognizes the errors with which a working cluster declines to describe its quorum. */
+        /** Recognizes the errors with which a working cluster declines to describe its quorum. */
         private static Optional<Status> rejection(Throwable error) {
             if (error instanceof UnsupportedVersionException) {
                 return Optional.of(Status.ZOOKEEPER);
@@ -584,11 +598,12 @@ return !trustsSilence && isAnySilent && ports.values().stream().allMatch(port ->
         }
 
         private Admin newAdmin() {
-// The only bootstrap server that responded may have died before it named the other brokers.
-if (metadata.latest == null && millisSince(bootstrapNanos) > roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS)) {
-brokerAddresses = clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED);
-bootstrapNanos = System.nanoTime();
-}
+            // The only bootstrap server that responded may have died before it named the other brokers.
+            if (metadata.latest == null
+                    && millisSince(bootstrapNanos) > roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS)) {
+                brokerAddresses = clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED);
+                bootstrapNanos = System.nanoTime();
+            }
             return clients.adminAt("bootstrap.servers", brokerAddresses, limitMs());
         }
 
@@ -806,7 +821,9 @@ bootstrapNanos = System.nanoTime();
             Set<String> names =
                     partitions.stream().map(PartitionReplicas::topic).collect(toSet());
             int refreshMs = Math.max(MIN_REFRESH_MS, SETTINGS_REFRESH_MS_PER_TOPIC * names.size());
-            if (minIsrs == null || millisSince(settingsNanos) > (minIsrs.hasFailure(RetriableException.class) ? MIN_REFRESH_MS : refreshMs)) {
+            if (minIsrs == null
+                    || millisSince(settingsNanos)
+                            > (minIsrs.hasFailure(RetriableException.class) ? MIN_REFRESH_MS : refreshMs)) {
                 long startNanos = System.nanoTime();
                 MinIsrs fresh = MinIsrs.query(admin, names, Math.max(timeoutMs, SLOWDOWN_TOLERATED * settingsMs));
                 minIsrs = minIsrs == null ? fresh : minIsrs.updatedWith(fresh, names);
@@ -823,7 +840,9 @@ bootstrapNanos = System.nanoTime();
             topicsWithSettings = names;
 
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            return minIsrs.hasFailure(AuthorizationException.class) ? Optional.of(Gap.MIN_ISR_DENIED) : Optional.empty();
+            return minIsrs.hasFailure(AuthorizationException.class)
+                    ? Optional.of(Gap.MIN_ISR_DENIED)
+                    : Optional.empty();
         }
 
         private void updateCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
@@ -913,11 +932,11 @@ bootstrapNanos = System.nanoTime();
         }
 
         synchronized void forgetSizes(Progress reason) {
-behind.forEach((id, partitions) -> measured.put(id, Recovery.withoutSize(id, partitions.size(), reason)));
-measuredNanos = System.nanoTime();
-}
+            behind.forEach((id, partitions) -> measured.put(id, Recovery.withoutSize(id, partitions.size(), reason)));
+            measuredNanos = System.nanoTime();
+        }
 
-void measure(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+        void measure(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
             Map<Integer, List<PartitionReplicas>> wanted;
             synchronized (this) {
                 wanted = behind;
@@ -927,9 +946,9 @@ void measure(Admin admin, int timeoutMs) throws ExecutionException, InterruptedE
 
             Map<Integer, Collection<LogDirDescription>> logDirs = new HashMap<>();
             var responses = admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(timeoutMs));
-responses.allDescriptions().get().forEach((id, byPath) -> logDirs.put(id, byPath.values()));
+            responses.allDescriptions().get().forEach((id, byPath) -> logDirs.put(id, byPath.values()));
 
-synchronized (this) {
+            synchronized (this) {
                 for (var node : wanted.entrySet()) {
                     Recovery unknown =
                             Recovery.withoutSize(node.getKey(), node.getValue().size(), Progress.UNKNOWN);
@@ -943,7 +962,6 @@ synchronized (this) {
 
         private Optional<Recovery> estimate(
                 int node, List<PartitionReplicas> partitions, Map<Integer, Collection<LogDirDescription>> logDirs) {
-            
 
             boolean hasFailedDisk = logDirs.get(node).stream().anyMatch(logDir -> logDir.error() != null);
             long bytes = 0;
@@ -1008,7 +1026,7 @@ synchronized (this) {
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
         private boolean isInDoubt;
-private Duration confirmationGrace;
+        private Duration confirmationGrace;
 
         private enum Next {
             POLL_LATER,
@@ -1097,7 +1115,9 @@ private Duration confirmationGrace;
 
                     boolean isComplete = poller.isComplete();
                     if (isComplete || System.nanoTime() - deadlineNanos > 0 && !poller.hasUntriedPorts()) {
-confirmationGrace = MIN_CONFIRMATION_GRACE.plusMillis(2L * poller.topicReader.describeMs).plusMillis(poller.roundTrip.forHandshakeMs(0));
+                        confirmationGrace = MIN_CONFIRMATION_GRACE
+                                .plusMillis(2L * poller.topicReader.describeMs)
+                                .plusMillis(poller.roundTrip.forHandshakeMs(0));
                         Snapshot now = poller.snapshot();
                         report(now, listener);
                         next = decision.apply(now, isComplete);
@@ -1314,24 +1334,24 @@ confirmationGrace = MIN_CONFIRMATION_GRACE.plusMillis(2L * poller.topicReader.de
         }
 
         Map<NodeProblem, List<Integer>> nodeProblems() {
-Set<Integer> down = downBrokers();
-Set<Integer> troubled = new TreeSet<>(down);
-nodes.keySet().stream().filter(id -> !responds(id)).forEach(troubled::add);
+            Set<Integer> down = downBrokers();
+            Set<Integer> troubled = new TreeSet<>(down);
+            nodes.keySet().stream().filter(id -> !responds(id)).forEach(troubled::add);
 
-Function<Integer, NodeProblem> problem = id -> down.contains(id) ? problemOfBroker(id) : NodeProblem.SILENT;
-return troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
-}
+            Function<Integer, NodeProblem> problem = id -> down.contains(id) ? problemOfBroker(id) : NodeProblem.SILENT;
+            return troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
+        }
 
-/** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
-private NodeProblem problemOfBroker(int id) {
-Port port = nodes.get(id);
-if (port == Port.ANSWERS || port != Port.REFUSES && running.contains(id)) {
-return NodeProblem.FENCED;
-}
-return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.DOWN;
-}
+        /** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
+        private NodeProblem problemOfBroker(int id) {
+            Port port = nodes.get(id);
+            if (port == Port.ANSWERS || port != Port.REFUSES && running.contains(id)) {
+                return NodeProblem.FENCED;
+            }
+            return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.DOWN;
+        }
 
-/** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
+        /** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
         public boolean responds(int id) {
             return nodes.getOrDefault(id, Port.ANSWERS) == Port.ANSWERS;
         }
@@ -1378,7 +1398,8 @@ return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.D
                     && controllers.equals(other.controllers)
                     && countsByTopic().equals(other.countsByTopic())
                     && reassigned().size() == other.reassigned().size()
-                    && nodeProblems().equals(other.nodeProblems()) && partitionStates().equals(other.partitionStates());
+                    && nodeProblems().equals(other.nodeProblems())
+                    && partitionStates().equals(other.partitionStates());
         }
 
         private List<?> partitionStates() {
@@ -1439,12 +1460,12 @@ return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.D
     }
 
     enum NodeProblem {
-DOWN,
-FENCED,
-SILENT
-}
+        DOWN,
+        FENCED,
+        SILENT
+    }
 
-public enum Port {
+    public enum Port {
         ANSWERS,
         REFUSES,
         SILENT;
@@ -1683,7 +1704,7 @@ public enum Port {
         REFUSING("%2$s {1|refuses|refuse} acks=all."),
         MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
         STUCK("In %1$s {1|partition|partitions}, acks=all waits for a replica that is down."),
-LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
+        LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
         OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
         REASSIGNED("%1$s {1|partition is|partitions are} being reassigned."),
         BEHIND("Node %2$s is behind in %1$s {1|partition|partitions}."),
@@ -1750,18 +1771,18 @@ LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
                 findings.add((now.alive() ? Sentence.NO_CONTROLLER : Sentence.QUORUM_LOST).with(1));
             }
             now.nodeProblems()
-                    .forEach(
-                            (problem, ids) -> findings.add(sentenceFor(problem).with(ids.size(), Phrases.firstOf(ids, ids.size()))));
+                    .forEach((problem, ids) ->
+                            findings.add(sentenceFor(problem).with(ids.size(), Phrases.firstOf(ids, ids.size()))));
 
             name(PartitionState.NO_LEADER, Sentence.OFFLINE, Sentence.MANY_OFFLINE)
                     .ifPresent(findings::add);
             name(PartitionState.UNDER_MIN_ISR, Sentence.REFUSING, Sentence.MANY_REFUSING)
                     .ifPresent(findings::add);
             int stuck = (int) partitionsAtRisk().filter(this::isStuck).count();
-if (stuck > 0) {
-findings.add(Sentence.STUCK.with(stuck));
-}
-int atRisk = (int) partitionsAtRisk().count() - stuck;
+            if (stuck > 0) {
+                findings.add(Sentence.STUCK.with(stuck));
+            }
+            int atRisk = (int) partitionsAtRisk().count() - stuck;
             if (atRisk > 0) {
                 findings.add((atRisk < affected.size() ? Sentence.OTHERS_LACKING : Sentence.LACKING).with(atRisk));
             }
@@ -1825,19 +1846,20 @@ int atRisk = (int) partitionsAtRisk().count() - stuck;
         }
 
         private static Sentence sentenceFor(NodeProblem problem) {
-return switch (problem) {
-case DOWN -> Sentence.DOWN;
-case FENCED -> Sentence.FENCED;
-case SILENT -> Sentence.SILENT;
-};
-}
+            return switch (problem) {
+                case DOWN -> Sentence.DOWN;
+                case FENCED -> Sentence.FENCED;
+                case SILENT -> Sentence.SILENT;
+            };
+        }
 
-/** Only a controller can remove a dead replica from an ISR. Until then, acks=all waits for that replica. */
-private boolean isStuck(AffectedPartition partition) {
-return !now.alive() && partition.liveIsr().size() < partition.replicas().isr().size();
-}
+        /** Only a controller can remove a dead replica from an ISR. Until then, acks=all waits for that replica. */
+        private boolean isStuck(AffectedPartition partition) {
+            return !now.alive()
+                    && partition.liveIsr().size() < partition.replicas().isr().size();
+        }
 
-private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
+        private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
             List<String> names = affected.stream()
                     .filter(partition -> partition.state() == state)
                     .map(AffectedPartition::name)
@@ -2415,7 +2437,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
         public String usableAddresses(Endpoint.State... tolerated) {
             var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-            boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+            // Any other state comes from a server that has responded in time.
+            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
             if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
                 found = probePatiently(found);
             }
@@ -2468,7 +2492,7 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         }
 
         /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        private int patienceMs() {
+        public int patienceMs() {
             return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
         }
 
@@ -2545,8 +2569,8 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         private static final int MAX_CLIENTS = 4;
 
         /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
-         * a late client, this starts another one beside it, and keeps the first that gets a response.
+         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
+         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
          *
          * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
          */
@@ -3185,8 +3209,8 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         }
 
         /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-         * forgets the group's earlier options if the user repeats one.
+         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+         * silently forgets the group's earlier options if the user repeats one.
          */
         private static Optional<String> mixinTitle(
                 CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
@@ -3377,7 +3401,8 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
                 return message;
             }
 
-            String lacksAddress = "(?!.* (?:-b|--bootstrap-server|--command-config|--data-dir|--runtime)\\b[ =]\\S)";
+            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
             return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
                     .matcher(message)
                     .replaceAll(suggestion -> {
@@ -3620,6 +3645,10 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
             return merged;
         }
 
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+        }
+
         /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
         public boolean exceedsReplicasOf(PartitionReplicas partition) {
             return configuredFor(partition) > partition.replicas().size();
@@ -3665,7 +3694,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         private static final DateTimeFormatter TIMESTAMP =
                 new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-        /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+        /**
+         * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+         */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -3692,8 +3723,8 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         Function<String, List<String>> optionsForAdvice = command -> List.of();
 
         // A command may replace out and err with writers that draw a progress bar.
-        private PrintWriter originalOut;
-        private PrintWriter originalErr;
+        PrintWriter originalOut;
+        PrintWriter originalErr;
         private volatile int errorColumns;
 
         private final EventFile eventFile = new EventFile();
@@ -3809,13 +3840,13 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
     }
 
     /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
-     * the rules in this record.
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
      *
      * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
      * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
-     *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
      */
@@ -3888,7 +3919,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
             return isr.size() == replicas.size();
         }
 
-        /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
         public boolean isOnline() {
             return leader >= 0 || isr.size() > 1;
         }
@@ -3900,7 +3933,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
                     : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
         }
 
-        /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
         public List<Integer> missing(Set<Integer> downBrokers) {
             List<Integer> liveIsr = liveIsr(downBrokers);
             return replicas.stream()
@@ -3941,7 +3976,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         }
     }
 
-    /** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
     public enum PartitionState {
         NO_LEADER,
         UNDER_MIN_ISR,
@@ -3992,7 +4029,9 @@ private Optional<Finding> name(PartitionState state, Sentence few, Sentence many
         }
     }
 
-    /** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+    /**
+     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+     */
     public record RoundTrip(int ms) {
         /** A request on a new TCP connection takes two round trips. The rest is a margin. */
         private static final int PER_REQUEST = 4;

@@ -59,8 +59,8 @@ class DeliveryTest extends DeliveryFixture {
                 List.of("pass", count, count),
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")));
 
-        // On a busy machine, the producer's start may cause another stall.
-        assertTrue(phases.toString().matches("\\[ONGOING, ENDED(, ONGOING, ENDED)?]"), phases.toString());
+        // On a busy machine, the producer's start may cause another stall. Each partition may extend a stall.
+        assertTrue(phases.toString().matches("\\[(ONGOING, ){1,8}ENDED(, (ONGOING, ){1,8}ENDED)?]"), phases.toString());
     }
 
     /** The producer has no record limit, so that it is still running however late the fault comes. */
@@ -166,7 +166,7 @@ class DeliveryTest extends DeliveryFixture {
         TestCluster.await(
                 "Sent: 3", () -> !child.process().isAlive() || child.text().contains("Sent: 3\n"));
         assertEquals(130, child.interrupt(), child.text());
-        assertTrue(child.text().contains("The longest gap between acknowledgements"), child.text());
+        assertTrue(child.text().contains("The longest time without an acknowledgement"), child.text());
         List<String> lines = Files.readAllLines(ledger);
         assertEquals(true, JSON.std.mapFrom(lines.get(lines.size() - 1)).get("end"));
         check(0);

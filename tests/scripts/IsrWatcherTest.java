@@ -1,25 +1,24 @@
 package scripts;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.HashSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import scripts.WatchIsr.Snapshot;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
@@ -287,43 +287,43 @@ class IsrWatcherTest {
         assertTrue(Set.copyOf(responses).size() <= allowed, responses.toString());
     }
 
-@Test
-void aDeadlineDuringTheFirstProbeOfAPausedBrokerIsNotASuccess() throws Exception {
-try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
+    @Test
+    void aDeadlineDuringTheFirstProbeOfAPausedBrokerIsNotASuccess() throws Exception {
+        try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
 
-int code = run("--once", "--until", "in-sync", "--timeout", "700ms").code();
+            int code = run("--once", "--until", "in-sync", "--timeout", "700ms").code();
 
-assertTrue(code == Cli.MISSED || code == Cli.UNREACHABLE, "The exit code was " + code);
-}
-}
+            assertTrue(code == Cli.MISSED || code == Cli.UNREACHABLE, "The exit code was " + code);
+        }
+    }
 
-@Test
-void withoutAViewOfTheQuorumAnUnreachableBrokerCountsUntilItIsFenced() throws Exception {
-brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
-brokers.isMetadataAdvancing = true;
-brokers.portOfThird = OptionalInt.of(1);
+    @Test
+    void withoutAViewOfTheQuorumAnUnreachableBrokerCountsUntilItIsFenced() throws Exception {
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        brokers.isMetadataAdvancing = true;
+        brokers.portOfThird = OptionalInt.of(1);
 
-assertEquals(List.of(), watcher.snapshot().affected());
-}
+        assertEquals(List.of(), watcher.snapshot().affected());
+    }
 
-@Tag("slow")
-@Test
-@Timeout(120)
-void aNetworkThatSlowsDownIsNotALostQuorum() throws Exception {
-brokers.isMetadataAdvancing = true;
-Set<WatchIsr.Status> seen = new HashSet<>();
+    @Tag("nightly")
+    @Test
+    @Timeout(120)
+    void aNetworkThatSlowsDownIsNotALostQuorum() throws Exception {
+        brokers.isMetadataAdvancing = true;
+        Set<WatchIsr.Status> seen = new HashSet<>();
 
-var isBack = new AtomicBoolean();
-watcher.watchUntil(isBack::get, new WatchIsr.Listener() {
-@Override
-public void onSnapshot(Snapshot now) {
-brokers.responseDelayMs = 1_600;
-seen.add(now.quorum().status());
-assertFalse(now.quorum().isLeaderless(), now.toString());
-assertEquals(List.of(), now.affected());
-isBack.set(seen.size() > 1 && now.controller() == 2);
-}
-});
-}
+        var isBack = new AtomicBoolean();
+        watcher.watchUntil(isBack::get, new WatchIsr.Listener() {
+            @Override
+            public void onSnapshot(Snapshot now) {
+                brokers.responseDelayMs = 1_600;
+                seen.add(now.quorum().status());
+                assertFalse(now.quorum().isLeaderless(), now.toString());
+                assertEquals(List.of(), now.affected());
+                isBack.set(seen.size() > 1 && now.controller() == 2);
+            }
+        });
+    }
 }

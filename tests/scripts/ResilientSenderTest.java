@@ -1,6 +1,5 @@
 package scripts;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,17 +192,20 @@ class ResilientSenderTest {
     }
 
     @Tag("slow")
-@Test
-void looksForTheCauseAgainAfterTheBrokerIsFenced() throws Exception {
-report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
-TestCluster.await("the notice", () -> err.toString().contains("Writes stalled"));
+    @Test
+    void looksForTheCauseAgainAfterTheBrokerIsFenced() throws Exception {
+        report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
+        TestCluster.await("the notice", () -> err.toString().contains("Writes stalled"));
 
-brokers.isr = List.of(1);
+        brokers.isr = List.of(1);
 
-TestCluster.await("the cause", () -> err.toString().contains("The stall continues in partition 0 of t. t-0, t-1, t-2 are under min ISR"));
-}
+        TestCluster.await(
+                "the cause",
+                () -> err.toString()
+                        .contains("The stall continues in partition 0 of t. t-0, t-1, t-2 are under min ISR"));
+    }
 
-@Test
+    @Test
     void anErrorReportsItsRecordsOwnWait() {
         Report report = report();
 

@@ -15,6 +15,7 @@ import support.TestCluster;
 @Tag("slow")
 class SlowBrokersTest {
     /** A busy machine slows only the clients' handshakes. A busy or distant broker delays every response. */
+    @Tag("nightly")
     @ParameterizedTest
     @CsvSource({"2200, 0", "0, 1600"})
     void slowIsNotDead(long handshakeDelayMs, long responseDelayMs) throws Exception {

@@ -16,7 +16,7 @@ import scripts.lib.core.events.Event;
 public final class DashboardProcess implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("http:\\S+:\\d+/");
 
-private final TestCluster.Child child;
+    private final TestCluster.Child child;
     private final URI address;
 
     public DashboardProcess(Map<String, String> environment, String... args) throws Exception {

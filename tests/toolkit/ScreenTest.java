@@ -122,7 +122,7 @@ public class ScreenTest {
         terminal.await(
                 "the node is fenced",
                 s -> viewIsWhole(s)
-                        && s.contains(victim + "     refuses  fenced            0\n")
+                        && s.contains(victim + "     refuses  fenced  0\n")
                         && s.contains("in-sync replicas 32 of 48 | URP 16 | offline 0 of 16"));
         assertTrue(terminal.capture("-e").contains("\033[31mfenced"), "in red: " + terminal.capture("-e"));
         for (int other : new int[] {60, 130, 61, 200, width}) {
@@ -144,8 +144,8 @@ public class ScreenTest {
         terminal.await("its end", s -> s.contains("EXIT 130"));
         assertTrue(
                 Pattern.compile("TOPIC .*\n"
-                                + "screen_\\S+ +24 of 24 +0 +0\n"
-                                + "screen_\\S+ +24 of 24 +0 +0\n"
+                                + "screen_\\S+\\s+24 of 24 +0 +0\n"
+                                + "screen_\\S+\\s+24 of 24 +0 +0\n"
                                 + "Watched for \\d+\\.\\d s and saw \\d+ changes\\.\n"
                                 + "EXIT 130\n")
                         .matcher(terminal.text())
@@ -161,12 +161,12 @@ public class ScreenTest {
 
     /** Returns whether the view is there exactly once, with all its lines in order. */
     private boolean viewIsWhole(String text) {
-        String row = "\\d     (answers|refuses|silent ) *(up|fenced) +\\d+(  active controller)?\n";
+        String row = "\\d     (answers|refuses|silent ) *(up|fenced) +\\d+( +active controller)?\n";
         Matcher view = Pattern.compile("(controller \\d epoch \\d+|no active controller since [\\d:]+) \\| \\d+ s\n"
                         + "in-sync replicas \\d+ of \\d+ \\| URP \\d+ \\| offline \\d+ of \\d+\n"
-                        + "NODE .*\n"
+                        + "(?:Node .*\n(?:  .*\n)?)?(?:TOPIC-PARTITION .*\n(?:(?:screen| |\\.{3}).*\n)+)?NODE .*\n"
                         + "("
-                        + row + "){3}TOPIC .*\n(screen\\S+ +\\d+ of \\d+ +\\d+ +\\d+\n){2}")
+                        + row + "){3}TOPIC .*\n(screen\\S+\\s+\\d+ of \\d+ +\\d+ +\\d+\n){2}")
                 .matcher(text);
         return view.find()
                 && Pattern.compile("(?m)^NODE ").matcher(text).results().count() == 1;

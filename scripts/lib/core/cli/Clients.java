@@ -82,7 +82,9 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
     /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
     public String usableAddresses(Endpoint.State... tolerated) {
         var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-        boolean mayBeSlow = found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE);
+
+        // Any other state comes from a server that has responded in time.
+        boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
         if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
             found = probePatiently(found);
         }

@@ -17,8 +17,8 @@ public record ConnectedAdmin(Admin admin) implements AutoCloseable {
     private static final int MAX_CLIENTS = 4;
 
     /**
-     * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of aborting
-     * a late client, this starts another one beside it, and keeps the first that gets a response.
+     * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
+     * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
      *
      * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
      */

@@ -125,8 +125,8 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     }
 
     /**
-     * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it silently
-     * forgets the group's earlier options if the user repeats one.
+     * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
+     * silently forgets the group's earlier options if the user repeats one.
      */
     private static Optional<String> mixinTitle(
             CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {

@@ -48,8 +48,9 @@ public final class Invocation {
             return message;
         }
 
-        String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers" + "| --command-config| --data-dir| --runtime)[ =]\\S)";
-return Pattern.compile(LAUNCHER_COMMAND + lacksAddress).matcher(message).replaceAll(suggestion -> {
+        String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
+                + "| --command-config| --data-dir| --runtime)[ =]\\S)";
+        return Pattern.compile(LAUNCHER_COMMAND + lacksAddress).matcher(message).replaceAll(suggestion -> {
             String name = suggestion.group(1);
             return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
         });

@@ -55,8 +55,8 @@ public record MinIsrs(
     }
 
     /**
-     * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its own
-     * value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
+     * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
+     * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
      */
     public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
             throws ExecutionException, InterruptedException {
@@ -94,10 +94,10 @@ public record MinIsrs(
     }
 
     public boolean hasFailure(Class<? extends Exception> type) {
-return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
-}
+        return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+    }
 
-/** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+    /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
     public boolean exceedsReplicasOf(PartitionReplicas partition) {
         return configuredFor(partition) > partition.replicas().size();
     }

@@ -35,7 +35,9 @@ public class Output {
     private static final DateTimeFormatter TIMESTAMP =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-    /** No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement. */
+    /**
+     * No terminal is too narrow for a line of this length, so such a line doesn't have to wait for a measurement.
+     */
     private static final int ALWAYS_FITTING_COLUMNS = 39;
 
     @Option(names = "--json", description = "Print the results as JSON, one object per line.")
@@ -62,8 +64,8 @@ public class Output {
     Function<String, List<String>> optionsForAdvice = command -> List.of();
 
     // A command may replace out and err with writers that draw a progress bar.
-    private PrintWriter originalOut;
-    private PrintWriter originalErr;
+    PrintWriter originalOut;
+    PrintWriter originalErr;
     private volatile int errorColumns;
 
     private final EventFile eventFile = new EventFile();

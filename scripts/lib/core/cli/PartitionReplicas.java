@@ -9,13 +9,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
- * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state from
- * the rules in this record.
+ * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+ * from the rules in this record.
  *
  * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
  * @param replicas the replicas in the order of their assignment
- * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
- *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+ * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+ *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
  * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
  * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
  */
@@ -88,7 +88,9 @@ public record PartitionReplicas(
         return isr.size() == replicas.size();
     }
 
-    /** An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener. */
+    /**
+     * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+     */
     public boolean isOnline() {
         return leader >= 0 || isr.size() > 1;
     }
@@ -100,7 +102,9 @@ public record PartitionReplicas(
                 : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
     }
 
-    /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
+    /**
+     * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+     */
     public List<Integer> missing(Set<Integer> downBrokers) {
         List<Integer> liveIsr = liveIsr(downBrokers);
         return replicas.stream()

@@ -2,7 +2,9 @@ package scripts.lib.core.cli;
 
 import java.util.Locale;
 
-/** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
+/**
+ * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+ */
 public enum PartitionState {
     NO_LEADER,
     UNDER_MIN_ISR,

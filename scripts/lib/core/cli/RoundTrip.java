@@ -1,6 +1,8 @@
 package scripts.lib.core.cli;
 
-/** The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster. */
+/**
+ * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
+ */
 public record RoundTrip(int ms) {
     /** A request on a new TCP connection takes two round trips. The rest is a margin. */
     private static final int PER_REQUEST = 4;

@@ -2,12 +2,12 @@
 
 package scripts.lib.core.cli;
 
-import org.apache.kafka.common.errors.AuthorizationException;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
 public final class StallDiagnosis {
@@ -19,7 +19,7 @@ public final class StallDiagnosis {
     private final List<String> topics;
     private final List<Node> brokers = new ArrayList<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
-private boolean isMinIsrDenied;
+    private boolean isMinIsrDenied;
 
     private StallDiagnosis(Clients clients, List<String> topics) {
         this.clients = clients;
@@ -53,7 +53,7 @@ private boolean isMinIsrDenied;
 
             MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
             isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
-MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+            MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
         } catch (ExecutionException | RuntimeException e) {
             // The bootstrap addresses can still be probed.
@@ -86,7 +86,8 @@ MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
         if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
             describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
             if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
-                sentences.add("Replicas are missing, and the min ISR is unknown." + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
+                sentences.add("Replicas are missing, and the min ISR is unknown."
+                        + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
             }
         }
 
@@ -96,7 +97,7 @@ MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
         if (sentences.isEmpty()) {
             String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
             String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
-sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
+            sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
         }
         return String.join(" ", sentences);
     }

@@ -81,7 +81,7 @@ function topicRows({ name, state, replicationFactors, minIsr, outOfSync, partiti
     [num(partitions.length)],
     [replicationFactors.join(', ')],
     [ifKnown(minIsr, num), state.name === 'under-min-isr' ? 'bad' : ''],
-    [num(outOfSync), outOfSync ? toneOfState(state) : ''],
+    [num(outOfSync), outOfSync ? 'bad' : ''],
     [ifKnown(totalOf(partitions.map(({ records }) => records)), num)],
     [ifKnown(totalOf(partitions.map(({ bytes }) => bytes)), formatBytes)],
     [PARTITION_STATE_LABELS[state.name], toneOfState(state)],
@@ -110,7 +110,7 @@ function partitionRow(partition) {
     el('td', {}, id),
     el('td', { class: isLeaderDown ? 'bad' : null }, ifKnown(leader, node => node < 0 ? none : String(node))),
     el('td', {}, adding.length ? translate('web.topics.adding', assigned, adding.join(', ')) : assigned),
-    el('td', { class: toneOfState(state) }, inSync.join(', ') || none),
+    el('td', { class: state.name === 'healthy' ? null : 'bad' }, inSync.join(', ') || none),
     el('td', {}, ifKnown(records, num)),
     el('td', { class: toneOfState(state) }, PARTITION_STATE_LABELS[state.name]));
 }

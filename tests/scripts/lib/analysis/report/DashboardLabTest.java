@@ -18,7 +18,7 @@ import support.TestCluster;
 @Tag("nightly")
 class DashboardLabTest {
     private static final String HEALTHY = "3 of 3; node \\d; 16 of 16; 0; 48 of 48";
-    private static final String LOADED = "test_topic; 8; 3; 2; 0; 12,345; 1[12]\\.?\\d? MiB";
+    private static final String LOADED = "test_topic; 8; 3; 2; 0; 12,345; 1[12]\\.?\\d? MiB; healthy";
 
     /** Appends an exclamation mark to a value that is red, and a question mark to one that is the last known. */
     private static final String READ_CELLS = """
@@ -80,19 +80,24 @@ class DashboardLabTest {
         awaitState(
                 "killed",
                 "2 of 3!; node " + survivor + "; 16 of 16; 16!; 32 of 48!",
-                "test_topic; 8; 3; 2; 8!; 12,345; .* MiB");
-        awaitCells(".partitions td", "(\\d; S; \\d, \\d, \\d; S, S!; [\\d,]+(; )?){8}".replace("S", survivor));
+                "test_topic; 8; 3; 2; 8!; 12,345; .* MiB; at min ISR");
+        awaitCells(
+                ".partitions td", "(\\d; S; \\d, \\d, \\d; S, S!; [\\d,]+; at min ISR(; )?){8}".replace("S", survivor));
         awaitCells(".nodes tr:nth-child(" + killed + ") td", ".*; refusing connections!; down!; fenced!; .*");
     }
 
     private void loseQuorum() throws Exception {
         TestCluster.killNode("controller", "--force").exits(0);
 
-        awaitCells("h1", "The quorum is lost. 1 of 3 voters is responding.");
+        TestCluster.await(
+                "the lost quorum",
+                () -> browser.text("[data-now]")
+                        .matches(
+                                "(?s)The quorum is lost\\. Nodes \\d, \\d are down\\..*1 of 3 voters is responding.*"));
         awaitState(
                 "no-quorum",
                 "1 of 3!; none!; 16 of 16\\?; 16!\\?; 32 of 48!\\?",
-                "test_topic; 8; 3; 2; 8!; unknown; unknown");
+                "test_topic; 8; 3; 2; 8!; unknown; unknown; no leader!");
         awaitCells("#now", ".*\\(as of .*frozen since .*");
     }
 

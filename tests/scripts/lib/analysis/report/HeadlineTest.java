@@ -278,7 +278,7 @@ class HeadlineTest {
         String since = "2026-11-23T12:00:03.123456Z";
         run.cluster(cluster(since, true));
         String late = shown();
-        assertShows(late, "verdict fail | The quorum is lost. 1 of 3 voters is responding.");
+        assertShows(late, "verdict fail | The quorum is lost. Nodes 2, 3 are down. | 1 of 3 voters is responding.");
         assertShows(browser.text("#now"), "frozen since before 12:00:03.123 UTC, when this dashboard started");
         run.cluster(cluster(since, false));
         shown();

@@ -188,7 +188,7 @@ class PageStatesTest {
                 "dedicated controllers", "Nothing was lost\\. All 1,000,\\d+ acknowledged records are in the log\\.",
                 "compared", "These runs differ in timeouts \\(default; fast\\) and acks \\(all; 1\\)\\.",
                 "writes blocked", "No write acknowledged for \\d+ s\\.",
-                "quorum lost", "The quorum is lost\\. 1 of 3 voters is responding\\.");
+                "quorum lost", "The quorum is lost\\. Nodes 2, 3 are down\\.");
 
         for (Map.Entry<String, List<ReportRun>> page :
                 finishedRuns("en", directory).entrySet()) {

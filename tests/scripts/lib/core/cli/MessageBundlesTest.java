@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.WatchIsr;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NetworkFault;
@@ -81,6 +82,11 @@ class MessageBundlesTest {
     @Test
     void reportUsesAllOfItsMessagesAndEmbedsOnlyThoseForScripts() throws IOException {
         Set<String> keys = new TreeSet<>(load(REPORT_BUNDLE, "").stringPropertyNames());
+        // The server chooses these keys. IsrScreenTest checks their texts.
+        for (WatchIsr.Sentence sentence : WatchIsr.Sentence.values()) {
+            assertTrue(keys.remove("web.finding." + sentence.key()), sentence.key());
+        }
+
         Set<String> embedded =
                 keys.stream().filter(key -> key.startsWith("web.")).collect(Collectors.toSet());
         assertEquals(new TreeSet<>(embedded), keysInFiles(".*\\.js"));

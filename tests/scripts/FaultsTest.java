@@ -462,7 +462,9 @@ class FaultsTest {
         assertEquals(16, run.code(), run.toString());
         assertTrue(run.out().matches("Error sending 1: no acknowledgement for \\d\\.\\d s\\R"), run.toString());
         assertTrue(run.err().contains("\nEvery send failed: no acknowledgement for "), run.toString());
-        assertTrue(run.err().endsWith(" s. " + unanswered + ".\n"), run.toString());
+        // The partition goes offline as soon as the broker is fenced.
+String cause = "(alone-0 is offline\\. The ISR lacks node \\d\\. )?" + unanswered;
+assertTrue(run.err().matches("(?s).* s\\. " + cause + "\\.\n"), run.toString());
         TestCluster.deleteTopics(List.of("alone"));
     }
 

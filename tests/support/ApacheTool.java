@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public class ApacheTool {
     private final Method main;
     private final ClassLoader loader;
+private Ended firstExit;
 
     private static class Ended extends RuntimeException {
         final int code;
@@ -37,7 +38,9 @@ public class ApacheTool {
         Class<?> exit = loader.loadClass("org.apache.kafka.common.utils.internals.Exit");
         Class<?> procedure = loader.loadClass("org.apache.kafka.common.utils.internals.Exit$Procedure");
         Object thrower = Proxy.newProxyInstance(loader, new Class<?>[] {procedure}, (proxy, method, args) -> {
-            throw new Ended((int) args[0]);
+            // TopicCommand catches this exception and exits again, but a real process would have ended by then.
+firstExit = firstExit == null ? new Ended((int) args[0]) : firstExit;
+throw firstExit;
         });
         exit.getMethod("setExitProcedure", procedure).invoke(null, thrower);
         exit.getMethod("setHaltProcedure", procedure).invoke(null, thrower);
@@ -70,6 +73,7 @@ public class ApacheTool {
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         int code = 0;
+firstExit = null;
         try {
             System.setOut(new PrintStream(outBytes, true));
             System.setErr(new PrintStream(errBytes, true));

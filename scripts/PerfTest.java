@@ -3980,9 +3980,12 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private static List<Integer> sortedIds(List<Node> nodes) {
-            return nodes == null
-                    ? List.of()
-                    : ClusterNodes.ids(nodes).stream().sorted().toList();
+            List<Integer> ids = new ArrayList<>();
+            if (nodes != null) {
+                nodes.forEach(node -> ids.add(node.id()));
+            }
+            ids.sort(null);
+            return List.copyOf(ids);
         }
 
         public String topic() {

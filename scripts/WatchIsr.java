@@ -354,8 +354,10 @@ public class WatchIsr implements Callable<Integer> {
             int probeMs = roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
             Set<Integer> running = quorum.failures == 0 || isAdvancing() ? runningNodes() : Set.of();
             metadata.start(pool, requestMs, limitMs());
-            quorum.start(
-                    pool, requestMs, isAdvancing() && quorum.failures >= MIN_QUORUM_ATTEMPTS ? limitMs() : requestMs);
+            if (metadata.latest != null || quorum.latest == null) {
+                boolean isOnlySlow = isAdvancing() && quorum.failures >= MIN_QUORUM_ATTEMPTS;
+                quorum.start(pool, requestMs, isOnlySlow ? limitMs() : requestMs);
+            }
             ports.forEach((id, port) ->
                     port.start(pool, probeMs, running.contains(id) && port.failures > 1 ? limitMs() : probeMs));
 
@@ -737,6 +739,9 @@ public class WatchIsr implements Callable<Integer> {
         private final Settings settings;
         private final AtomicBoolean isUrgent = new AtomicBoolean();
 
+        /** The settings cost a broker more than the partitions do, and a single look rarely needs all of them. */
+        private volatile boolean skipsHealthyTopics;
+
         private Topics latest;
         private List<Node> latestBrokers;
         private long latestNanos;
@@ -779,7 +784,18 @@ public class WatchIsr implements Callable<Integer> {
             List<PartitionReplicas> partitions = new ArrayList<>(Topics.of(described).partitions);
             Set<Gap> gaps = EnumSet.noneOf(Gap.class);
             addReassignments(admin, partitions, controllerTimeoutMs).ifPresent(gaps::add);
-            addMinIsrs(admin, partitions, timeoutMs).ifPresent(gaps::add);
+
+            // If the brokers cap the min ISR, a partition with a full ISR meets it.
+            if (skipsHealthyTopics && latest == null && !brokers.isEmpty()) {
+                cap = MinIsrCap.query(admin, brokers.get(0).id(), timeoutMs);
+            }
+            boolean skips = skipsHealthyTopics && cap == MinIsrCap.CAPPED;
+            if (skips) {
+                gaps.add(Gap.MIN_ISR_SKIPPED);
+            }
+            var needed = partitions.stream().filter(partition -> !skips || !partition.hasFullIsr());
+            addMinIsrs(admin, needed.map(PartitionReplicas::topic).collect(toSet()), partitions, timeoutMs)
+                    .ifPresent(gaps::add);
 
             latest = new Topics(described, partitions, gaps);
             latestBrokers = brokers;
@@ -816,10 +832,10 @@ public class WatchIsr implements Callable<Integer> {
             return topics;
         }
 
-        private Optional<Gap> addMinIsrs(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+        private Optional<Gap> addMinIsrs(
+                Admin admin, Set<String> names, List<PartitionReplicas> partitions, int timeoutMs)
                 throws InterruptedException {
-            Set<String> names =
-                    partitions.stream().map(PartitionReplicas::topic).collect(toSet());
+
             int refreshMs = Math.max(MIN_REFRESH_MS, SETTINGS_REFRESH_MS_PER_TOPIC * names.size());
             if (minIsrs == null
                     || millisSince(settingsNanos)
@@ -831,10 +847,10 @@ public class WatchIsr implements Callable<Integer> {
                 settingsNanos = System.nanoTime();
                 updateCap(admin, partitions, timeoutMs);
             } else if (!topicsWithSettings.containsAll(names)) {
-                List<String> created = names.stream()
+                List<String> added = names.stream()
                         .filter(name -> !topicsWithSettings.contains(name))
                         .toList();
-                minIsrs = minIsrs.updatedWith(MinIsrs.query(admin, created, timeoutMs), names);
+                minIsrs = minIsrs.updatedWith(MinIsrs.query(admin, added, timeoutMs), names);
                 updateCap(admin, partitions, timeoutMs);
             }
             topicsWithSettings = names;
@@ -1025,6 +1041,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
+        private boolean isSingleLook;
         private boolean isInDoubt;
         private Duration confirmationGrace;
 
@@ -1049,14 +1066,26 @@ public class WatchIsr implements Callable<Integer> {
         /** If a broker is catching up, this also waits for the first estimate. */
         public Snapshot snapshot() throws InterruptedException {
             interval = SNAPSHOT_INTERVAL;
+            isSingleLook = true;
             long deadlineNanos = System.nanoTime() + connection.get().timeout().toNanos();
             return poll(deadlineNanos, new Listener() {}, (now, isComplete) -> {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    return Next.STOP;
+                }
+
+                // A dead broker that isn't fenced yet affects partitions whose ISR is still full.
+                boolean hasSkipped = now.watched.gaps.contains(Gap.MIN_ISR_SKIPPED);
+                if (hasSkipped && now.hasRespondingBroker() && !Collections.disjoint(now.downBrokers(), now.brokers)) {
+                    return Next.CONFIRM;
+                }
+
                 boolean isMeasuring = now.recoveries.stream().anyMatch(each -> each.progress == Progress.MEASURING);
-                return isMeasuring && System.nanoTime() - deadlineNanos < 0 ? Next.POLL_LATER : Next.STOP;
+                return isMeasuring ? Next.POLL_LATER : Next.STOP;
             });
         }
 
         public Snapshot watchUntil(BooleanSupplier isDone, Listener listener) throws InterruptedException {
+            isSingleLook = false;
             long deadlineNanos = System.nanoTime() + connection.get().timeout().toNanos();
             return poll(
                     deadlineNanos, listener, (now, isComplete) -> isDone.getAsBoolean() ? Next.STOP : Next.POLL_LATER);
@@ -1068,6 +1097,7 @@ public class WatchIsr implements Callable<Integer> {
          */
         public Snapshot await(Predicate<Snapshot> condition, Duration timeout, Listener listener)
                 throws InterruptedException {
+            isSingleLook = false;
             interval = Collections.min(List.of(interval, MAX_WAIT_INTERVAL));
             long deadlineNanos = System.nanoTime() + timeout.toNanos();
 
@@ -1104,6 +1134,7 @@ public class WatchIsr implements Callable<Integer> {
         private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
             try (Poller poller = new Poller(connection, settings)) {
+                poller.topicReader.skipsHealthyTopics = isSingleLook;
                 while (!poller.findCluster() && System.nanoTime() - deadlineNanos < 0) {
                     Thread.sleep(PROMPT_INTERVAL.toMillis());
                 }
@@ -1124,6 +1155,7 @@ public class WatchIsr implements Callable<Integer> {
                         if (next == Next.STOP) {
                             return now;
                         } else if (next == Next.CONFIRM) {
+                            poller.topicReader.skipsHealthyTopics = false;
                             poller.topicReader.isUrgent.set(true);
                         }
                     }
@@ -1201,6 +1233,8 @@ public class WatchIsr implements Callable<Integer> {
 
     /** A reason why the partitions' states may be incomplete. */
     public enum Gap {
+        /** The min ISR was read only for the topics in which an ISR lacks a replica. */
+        MIN_ISR_SKIPPED,
         MIN_ISR_DENIED,
         REASSIGNMENTS_DENIED,
         REASSIGNMENTS_UNKNOWN
@@ -3880,9 +3914,12 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private static List<Integer> sortedIds(List<Node> nodes) {
-            return nodes == null
-                    ? List.of()
-                    : ClusterNodes.ids(nodes).stream().sorted().toList();
+            List<Integer> ids = new ArrayList<>();
+            if (nodes != null) {
+                nodes.forEach(node -> ids.add(node.id()));
+            }
+            ids.sort(null);
+            return List.copyOf(ids);
         }
 
         public String topic() {

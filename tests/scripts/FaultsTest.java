@@ -463,8 +463,8 @@ class FaultsTest {
         assertTrue(run.out().matches("Error sending 1: no acknowledgement for \\d\\.\\d s\\R"), run.toString());
         assertTrue(run.err().contains("\nEvery send failed: no acknowledgement for "), run.toString());
         // The partition goes offline as soon as the broker is fenced.
-String cause = "(alone-0 is offline\\. The ISR lacks node \\d\\. )?" + unanswered;
-assertTrue(run.err().matches("(?s).* s\\. " + cause + "\\.\n"), run.toString());
+        String cause = "(alone-0 is offline\\. The ISR lacks node \\d\\. )?" + unanswered;
+        assertTrue(run.err().matches("(?s).* s\\. " + cause + "\\.\n"), run.toString());
         TestCluster.deleteTopics(List.of("alone"));
     }
 

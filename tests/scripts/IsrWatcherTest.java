@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -325,5 +324,18 @@ class IsrWatcherTest {
                 isBack.set(responses.size() > 2 && now.controller() == 2);
             }
         });
+    }
+
+    @Test
+    void aSingleLookReadsTheMinIsrsOnlyIfTheyMatter() throws Exception {
+        brokers.minInSync = 3;
+        watcher.snapshot();
+        assertEquals(0, countRequests(ApiKeys.DESCRIBE_CONFIGS));
+
+        brokers.portOfThird = OptionalInt.of(1);
+        brokers.lastFetchMs.put(3, 1L);
+        assertEquals(
+                WatchIsr.PartitionState.UNDER_MIN_ISR,
+                watcher.snapshot().affected().get(0).state());
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public class ApacheTool {
     private final Method main;
     private final ClassLoader loader;
-private Ended firstExit;
+    private Ended firstExit;
 
     private static class Ended extends RuntimeException {
         final int code;
@@ -39,8 +39,8 @@ private Ended firstExit;
         Class<?> procedure = loader.loadClass("org.apache.kafka.common.utils.internals.Exit$Procedure");
         Object thrower = Proxy.newProxyInstance(loader, new Class<?>[] {procedure}, (proxy, method, args) -> {
             // TopicCommand catches this exception and exits again, but a real process would have ended by then.
-firstExit = firstExit == null ? new Ended((int) args[0]) : firstExit;
-throw firstExit;
+            firstExit = firstExit == null ? new Ended((int) args[0]) : firstExit;
+            throw firstExit;
         });
         exit.getMethod("setExitProcedure", procedure).invoke(null, thrower);
         exit.getMethod("setHaltProcedure", procedure).invoke(null, thrower);
@@ -73,7 +73,7 @@ throw firstExit;
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         int code = 0;
-firstExit = null;
+        firstExit = null;
         try {
             System.setOut(new PrintStream(outBytes, true));
             System.setErr(new PrintStream(errBytes, true));

@@ -2,6 +2,7 @@
 
 package scripts.lib.core.cli;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Node;
@@ -49,9 +50,12 @@ public record PartitionReplicas(
     }
 
     private static List<Integer> sortedIds(List<Node> nodes) {
-        return nodes == null
-                ? List.of()
-                : ClusterNodes.ids(nodes).stream().sorted().toList();
+        List<Integer> ids = new ArrayList<>();
+        if (nodes != null) {
+            nodes.forEach(node -> ids.add(node.id()));
+        }
+        ids.sort(null);
+        return List.copyOf(ids);
     }
 
     public String topic() {

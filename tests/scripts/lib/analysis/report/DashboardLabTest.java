@@ -82,7 +82,8 @@ class DashboardLabTest {
                 "2 of 3!; node " + survivor + "; 16 of 16; 16!; 32 of 48!",
                 "test_topic; 8; 3; 2; 8!; 12,345; .* MiB; at min ISR");
         awaitCells(
-                ".partitions td", "(\\d; S; \\d, \\d, \\d; S, S!; [\\d,]+; at min ISR(; )?){8}".replaceAll("\\bS\\b", survivor));
+                ".partitions td",
+                "(\\d; S; \\d, \\d, \\d; S, S!; [\\d,]+; at min ISR(; )?){8}".replaceAll("\\bS\\b", survivor));
         awaitCells(".nodes tr:nth-child(" + killed + ") td", ".*; refusing connections!; down!; fenced!; .*");
     }
 

@@ -78,7 +78,11 @@ import picocli.CommandLine.TypeConversionException;
             "'controller not shown' means that there is one, but the query for it failed."
         })
 public class WatchIsr implements Callable<Integer> {
-    @Option(names = "--once", description = "Print the current state and exit.")
+    @Option(
+            names = "--once",
+            description =
+                    "Print the current state and exit. Without --until, an unhealthy cluster isn't an error, but a"
+                            + " missing --topic is.")
     boolean once;
 
     @Option(
@@ -1968,9 +1972,12 @@ public class WatchIsr implements Callable<Integer> {
         List<String> lines(long seconds) {
             ReplicaCounts total = now.total();
             findings.headlineText().ifPresent(this::addWrapped);
-            lines.add(withoutDates(describeQuorum(now.quorum)) + " | " + seconds + " s");
-            lines.add(lastKnown(now) + "in-sync replicas " + inSync(total) + " | URP " + total.underReplicated
-                    + " | offline " + total.offline() + " of " + total.partitions);
+            lines.add(withoutDates(describeQuorum(now.quorum)) + " | watched " + seconds + " s");
+
+            // Frozen metadata still names dead leaders, so its count of offline partitions would mislead.
+            String offline = now.alive() ? " | offline " + total.offline() + " of " + total.partitions : "";
+            lines.add(
+                    lastKnown(now) + "in-sync replicas " + inSync(total) + " | URP " + total.underReplicated + offline);
             findings.notes().forEach(note -> addWrapped(note.text()));
 
             int free = height - lines.size();
@@ -1979,7 +1986,8 @@ public class WatchIsr implements Callable<Integer> {
             room -= nodes.size();
 
             // In an incident, the partitions matter more than the topics' totals, unless those take little room.
-            boolean showsTopics = findings.affected.isEmpty() || now.topics().size() < room / 3;
+            boolean showsTopics =
+                    findings.affected.isEmpty() || now.alive() && now.topics().size() < room / 3;
             List<String> topics = showsTopics ? topicTable(findings.affected.isEmpty() ? room : room / 2) : List.of();
 
             lines.addAll(partitionTable(findings.affected, width, room - topics.size()));
@@ -1996,11 +2004,12 @@ public class WatchIsr implements Callable<Integer> {
             var rows = affected.stream().map(partition -> {
                 int leader = partition.replicas().leader();
                 int minIsr = partition.replicas().minIsr();
+                String named = leader + (partition.liveIsr().contains(leader) ? "" : " (down)");
                 String unnamed = partition.replicas().isOnline() ? "unknown" : "none";
                 return List.of(
                         partition.name(),
                         partition.state().label(),
-                        leader < 0 ? unnamed : String.valueOf(leader),
+                        leader < 0 ? unnamed : named,
                         commas(partition.liveIsr()),
                         minIsr == PartitionReplicas.UNKNOWN_MIN_ISR ? "?" : String.valueOf(minIsr));
             });

@@ -1,10 +1,13 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,5 +67,24 @@ class IsrScreenTest {
         }
 
         assertEquals(expected, Messages.of("en", "report-messages").templates("web.finding."));
+    }
+
+    @Test
+    void frozenMetadataDoesNotContradictTheHeadline() {
+        WatchIsr.Snapshot before = PlantedIncident.withOthers(0, NAMES);
+        var lost = new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.now(), false);
+        var ports = Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES);
+        var now = new WatchIsr.Snapshot(before.ts(), lost, before.brokers(), ports, Set.of(), before.topics());
+
+        String screen =
+                String.join("\n", new WatchIsr.Screen(now, 199, 40).lines(0)).replaceAll(" +", " ");
+
+        assertTrue(
+                screen.startsWith(
+                        "The quorum is lost. Nodes 2, 3 are down. half-1, vault-0 are offline. In 1 partition,"
+                                + " acks=all waits"),
+                screen);
+        assertTrue(screen.contains("half-1 no leader 2 (down)"), screen);
+        assertFalse(screen.contains("offline 1 of") || screen.contains("OFFLINE"), screen);
     }
 }

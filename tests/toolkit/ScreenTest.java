@@ -155,18 +155,23 @@ public class ScreenTest {
     }
 
     private static String seconds(String text) {
-        Matcher m = Pattern.compile("\\| (\\d+) s\n").matcher(text);
+        Matcher m = Pattern.compile("\\| watched (\\d+) s\n").matcher(text);
         return m.find() ? m.group(1) : "";
     }
 
     /** Returns whether the view is there exactly once, with all its lines in order. */
     private boolean viewIsWhole(String text) {
         String row = "\\d     (answers|refuses|silent ) *(up|fenced) +\\d+( +active controller)?\n";
-        Matcher view = Pattern.compile("(controller \\d epoch \\d+|no active controller since [\\d:]+) \\| \\d+ s\n"
-                        + "in-sync replicas \\d+ of \\d+ \\| URP \\d+ \\| offline \\d+ of \\d+\n"
-                        + "(?:Node .*\n(?:  .*\n)?)?(?:TOPIC-PARTITION .*\n(?:(?:screen| |\\.{3}).*\n)+)?NODE .*\n"
-                        + "("
-                        + row + "){3}TOPIC .*\n(screen\\S+\\s+\\d+ of \\d+ +\\d+ +\\d+\n){2}")
+        Matcher view = Pattern.compile(
+                        "(controller \\d epoch \\d+|no active controller since [\\d:]+) \\| watched \\d+ s\n"
+                                + "in-sync replicas \\d+ of \\d+ \\| URP \\d+ \\| offline \\d+ of \\d+\n"
+                                + "(?:Node .*\n"
+                                + "(?:  .*\n"
+                                + ")?)?(?:TOPIC-PARTITION .*\n"
+                                + "(?:(?:screen| |\\.{3}).*\n"
+                                + ")+)?NODE .*\n"
+                                + "("
+                                + row + "){3}TOPIC .*\n(screen\\S+\\s+\\d+ of \\d+ +\\d+ +\\d+\n){2}")
                 .matcher(text);
         return view.find()
                 && Pattern.compile("(?m)^NODE ").matcher(text).results().count() == 1;

@@ -1487,6 +1487,7 @@ public class KillNode implements Callable<Integer> {
             List<String> stopping = stopped.stream()
                     .map(each -> each.partition.topic())
                     .distinct()
+                    .sorted()
                     .toList();
             boolean isFrozen = after.controller() == ImpactModel.NONE;
             String sentence = "Of " + total + (total == 1 ? " partition, " : " partitions, ")
@@ -1494,7 +1495,8 @@ public class KillNode implements Callable<Integer> {
                     + offline + (offline == 1 ? " goes" : " go") + " offline"
                     + (isFrozen ? ", according to the last known metadata." : ".");
             if (!stopping.isEmpty()) {
-                String names = Phrases.firstOf(stopping, MAX_LISTED_TOPICS);
+                String names = stopping.stream().limit(MAX_LISTED_TOPICS).collect(joining(", "))
+                        + (stopping.size() > MAX_LISTED_TOPICS ? " and others" : "");
                 String count = stopping.size() + (stopping.size() == 1 ? " topic" : " topics");
                 sentence += " Writes with acks=all stop in " + count + ": " + names + ".";
             }
@@ -3822,15 +3824,6 @@ public class KillNode implements Callable<Integer> {
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
-    public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
-        public static String firstOf(Collection<?> items, int limit) {
-            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
-            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
         }
     }
 

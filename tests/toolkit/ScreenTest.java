@@ -209,7 +209,9 @@ public class ScreenTest {
         terminal.await(
                 "the view",
                 s -> s.contains("active controller")
-                        && Pattern.compile("\\| ([2-9]|\\d\\d+) s\n").matcher(s).find());
+                        && Pattern.compile("\\| watched ([2-9]|\\d\\d+) s\n")
+                                .matcher(s)
+                                .find());
         assertFalse(terminal.capture("-e").contains("\033["), terminal.capture("-e"));
     }
 

@@ -182,6 +182,8 @@
 //SOURCES ../lib/crashtest/stacks/ThreadState.java
 //SOURCES ../lib/crashtest/stacks/Wait.java
 //SOURCES ../lib/crashtest/stacks/Waiters.java
+//SOURCES ../lib/crashtest/story/CallDiagnosis.java
+//SOURCES ../lib/crashtest/story/CommitDiagnosis.java
 //SOURCES ../lib/crashtest/story/CommitTimer.java
 //SOURCES ../lib/crashtest/story/Conclusion.java
 //SOURCES ../lib/crashtest/story/Diagnosis.java
@@ -191,6 +193,7 @@
 //SOURCES ../lib/crashtest/story/Story.java
 //SOURCES ../lib/crashtest/story/TraceEvent.java
 //SOURCES ../lib/crashtest/story/TraceReader.java
+//SOURCES ../lib/crashtest/story/TrafficDiagnosis.java
 //SOURCES ../lib/crashtest/story/UsualCall.java
 //SOURCES ../lib/experiments/engine/OwnRoles.java
 //SOURCES ../lib/experiments/explore/FaultKind.java

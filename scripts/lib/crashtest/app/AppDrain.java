@@ -31,6 +31,7 @@ public final class AppDrain {
     private int drainedCount;
     private int endedPeriods;
     private boolean hasSeenLateOutput;
+    private boolean hasTestedCommitHabit;
 
     public AppDrain(RunningApp app) {
         this.app = app;
@@ -198,7 +199,10 @@ public final class AppDrain {
     }
 
     private void awaitHandled() throws Exception {
-        Callable<Boolean> isHandled = () -> isHandledUpTo(progress.fed());
+        Callable<Boolean> isHandled = () -> {
+            testSuspectedCommitHabit();
+            return isHandledUpTo(progress.fed());
+        };
         for (int nudge = 0; nudge < MAX_NUDGES && timeouts.usualDelay().isPresent() && !progress.hasRequests; nudge++) {
             if (waits.whileProgressing(waits::nudgeDelay, isHandled)) {
                 return;
@@ -208,6 +212,14 @@ public final class AppDrain {
 
         if (!waits.whileProgressing(timeouts::patience, isHandled) && !skipLostRecords()) {
             throw stalled(timeouts.patience());
+        }
+    }
+
+    /** Without IDs, only commits end a drain. One more record shows whether they always stop at the last record. */
+    private void testSuspectedCommitHabit() {
+        if (!output.tracksIds() && !hasTestedCommitHabit && progress.commitHabit() == CommitHabit.Kind.SUSPECTED) {
+            hasTestedCommitHabit = true;
+            app.feeder().feedMore(1);
         }
     }
 

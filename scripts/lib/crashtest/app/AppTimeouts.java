@@ -9,6 +9,9 @@ import scripts.lib.crashtest.calls.Hook;
 
 /** Derives from the application's traffic how long it may take to do things. This class is thread-safe. */
 public final class AppTimeouts {
+    /** This outlasts the usual heartbeat interval. A consumer that retries inside its handler doesn't rejoin. */
+    public static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(6);
+
     /** Kafka Connect commits every 60 seconds by default, and Kafka Streams every 30. */
     public static final Duration LONGEST_COMMIT_INTERVAL = Duration.ofSeconds(75);
 

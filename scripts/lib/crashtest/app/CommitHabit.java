@@ -4,12 +4,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.InputTable;
 
 /**
  * Finds out whether the application commits the offset of its last record, instead of the next one. The run would
- * otherwise wait for a commit that never comes. No verdict depends on this. Only {@link #kind} is thread-safe.
+ * otherwise wait for a commit that never comes. Only {@link #kind} is thread-safe.
  */
 public final class CommitHabit {
     /** A correct application passes through the same offsets just before its last commit. */
@@ -27,31 +28,42 @@ public final class CommitHabit {
 
     private final InputTable inputs;
     private final Function<TopicPartition, Optional<Long>> committedOffsets;
+    private final Predicate<TopicPartition> hasCommit;
     private final Map<TopicPartition, Integer> lastInputs = new HashMap<>();
 
     private volatile Kind kind = Kind.UNKNOWN;
+    private boolean isFixed;
     private int seenInputs;
     private int inputsAtLastRest;
     private long restingSinceMs;
 
-    CommitHabit(InputTable inputs, Function<TopicPartition, Optional<Long>> committedOffsets) {
+    CommitHabit(
+            InputTable inputs,
+            Function<TopicPartition, Optional<Long>> committedOffsets,
+            Predicate<TopicPartition> hasCommit) {
         this.inputs = inputs;
         this.committedOffsets = committedOffsets;
+        this.hasCommit = hasCommit;
     }
 
     public Kind kind() {
         return kind;
     }
 
+    void fix(Kind known) {
+        kind = known == Kind.LAST_OFFSET ? Kind.LAST_OFFSET : Kind.NEXT_OFFSET;
+        isFixed = true;
+    }
+
     /** Returns the offset that the application means by its commit. */
     Optional<Long> intendedOffset(TopicPartition partition) {
         return committedOffsets
                 .apply(partition)
-                .map(offset -> kind == Kind.LAST_OFFSET && offset > 0 ? offset + 1 : offset);
+                .map(offset -> kind == Kind.LAST_OFFSET && hasCommit.test(partition) ? offset + 1 : offset);
     }
 
     void update(long nowMs) {
-        if (kind == Kind.NEXT_OFFSET) {
+        if (isFixed || kind == Kind.NEXT_OFFSET) {
             return;
         }
 

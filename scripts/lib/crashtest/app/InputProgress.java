@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.Entry;
@@ -53,8 +54,11 @@ public final class InputProgress {
     }
 
     public static InputProgress ofTopics(
-            InputTable inputs, Function<TopicPartition, Optional<Long>> committedOffsets, OutputRecorder output) {
-        CommitHabit habit = new CommitHabit(inputs, committedOffsets);
+            InputTable inputs,
+            Function<TopicPartition, Optional<Long>> committedOffsets,
+            Predicate<TopicPartition> hasCommit,
+            OutputRecorder output) {
+        CommitHabit habit = new CommitHabit(inputs, committedOffsets, hasCommit);
         return new InputProgress(
                 inputs, Optional.of(habit), index -> inputs.isCommitted(index, habit::intendedOffset), output);
     }
@@ -99,6 +103,11 @@ public final class InputProgress {
 
     public CommitHabit.Kind commitHabit() {
         return commitHabit.map(CommitHabit::kind).orElse(CommitHabit.Kind.UNKNOWN);
+    }
+
+    /** Keeps this habit whatever the further commits show. */
+    public synchronized void fixCommitHabit(CommitHabit.Kind known) {
+        commitHabit.ifPresent(habit -> habit.fix(known));
     }
 
     public boolean isHandled(int index) {

@@ -10,6 +10,9 @@ public interface InputTopics {
     /** Returns the latest known offset. The result is empty for a further input topic that no group commits. */
     Optional<Long> committedOffset(TopicPartition partition);
 
+    /** Tells a commit of the offset 0 from a missing commit. */
+    boolean hasCommit(TopicPartition partition);
+
     /** Asks the coordinators for the committed offset of each input partition. */
     Map<String, Long> currentOffsets() throws InterruptedException;
 

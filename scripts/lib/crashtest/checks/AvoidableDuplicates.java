@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.crashtest.checks.RepeatedRecords.Handover;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
@@ -101,7 +102,7 @@ final class AvoidableDuplicates {
                 .toList();
         return proved.stream()
                 .findFirst()
-                .map(first -> warn(
+                .flatMap(first -> warn(
                         Warning.Kind.REPEATS_AFTER_RECOVERY,
                         "The application didn't recover from '" + first.period.title()
                                 + "', and repeated new records too.",
@@ -118,35 +119,39 @@ final class AvoidableDuplicates {
         if (proved.isEmpty() || new OutputPieces(history).hasSeveralInOneOutput()) {
             return Optional.empty();
         }
-        return Optional.of(warn(
+        return warn(
                 Warning.Kind.REPEATS_WITHOUT_FAULT,
                 "The application repeated records even without a fault.",
                 proved,
                 "was repeated",
                 "The application got the record only once. If several outputs for one record are intended, add"
-                        + " --compare records."));
+                        + " --compare records.");
     }
 
     /** A fault on the cluster can make Kafka forget a commit. */
     private Optional<Warning> findIgnoredCommits() {
         List<Repetition> proved = select((period, facts) -> facts.redeliveredCommitted.get(period.number)
                 && period.faults().stream().noneMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER));
-        return Optional.of(proved)
-                .filter(found -> !found.isEmpty())
-                .map(found -> warn(
-                        Warning.Kind.IGNORES_COMMITS,
-                        "The application repeated records that it had committed.",
-                        found,
-                        "was repeated, although it had been committed before the fault",
-                        "The application resumed before its group's committed offset. Check whether it seeks, changes"
-                                + " its group, or keeps an older position elsewhere."));
+        return warn(
+                Warning.Kind.IGNORES_COMMITS,
+                "The application repeated records that it had committed.",
+                proved,
+                "was repeated, although it had been committed before the fault",
+                "The application resumed before its group's committed offset. Check whether it seeks, changes"
+                        + " its group, or keeps an older position elsewhere.");
     }
 
-    private List<Repetition> selectUncommitted(boolean hasStop) {
-        return select((period, facts) -> facts.redeliveredUncommitted.get(period.number)
+    private List<Repetition> selectUncommitted(Handover handover) {
+        // A single instance that fetches a record twice hasn't lost its partition in between.
+        boolean isAlone = history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1)
+                && history.all(Entry.Fault.class).stream()
+                        .noneMatch(fault -> fault.kind().equals("add-app"));
+        if (isAlone && handover != Handover.STOP) {
+            return List.of();
+        }
+        return select((period, facts) -> facts.handoverIn(period.number).equals(Optional.of(handover))
                 && !facts.hasFailedWrite
-                && isOrderly(period)
-                && hasStop == hasStop(period));
+                && isOrderly(period));
     }
 
     /** Returns true if every instance was running normally, or has exited by itself after SIGTERM. */
@@ -157,39 +162,41 @@ final class AvoidableDuplicates {
                 && !period.has(Entry.Eviction.class);
     }
 
-    private static boolean hasStop(Period period) {
-        return period.all(Entry.Instance.class).stream()
-                .anyMatch(change -> change.state().equals(Entry.Instance.STOPPED));
-    }
-
-    /** With several instances, a stop also takes partitions from the others. */
+    /** With several instances, a stop also takes partitions from the others, which may be the ones to blame. */
     private Optional<Warning> findAtStop() {
-        boolean isAlone = history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1);
-        return Optional.of(selectUncommitted(true))
-                .filter(found -> !found.isEmpty())
-                .map(found -> warn(
-                        Warning.Kind.NO_COMMIT_AT_STOP,
-                        "The application repeated work that it could have committed at SIGTERM.",
-                        found,
-                        "was repeated after SIGTERM",
-                        "The application exited without committing the record, although it had the time. Handle"
-                                + " SIGTERM: finish the current records, commit them, and close the consumer."
-                                + (isAlone ? "" : " Also commit before it gives up a partition.")));
+        String advice = " Handle SIGTERM: finish the current records, commit them, and close the consumer.";
+        Optional<Warning> certain = warn(
+                Warning.Kind.NO_COMMIT_AT_STOP,
+                "The application repeated work that it could have committed at SIGTERM.",
+                selectUncommitted(Handover.STOP),
+                "was repeated after SIGTERM",
+                "The application exited without committing the record, although it had the time." + advice);
+        return certain.or(() -> warn(
+                Warning.Kind.NO_COMMIT_AT_STOP,
+                "The application repeated work that it could have committed at SIGTERM or at a rebalance.",
+                selectUncommitted(Handover.EITHER),
+                "was repeated after SIGTERM",
+                "One instance exited and another gave up the partition, and neither committed the record." + advice
+                        + " Also commit before the application gives up a partition."));
     }
 
     private Optional<Warning> findAtRebalance() {
-        return Optional.of(selectUncommitted(false))
-                .filter(found -> !found.isEmpty())
-                .map(found -> warn(
-                        Warning.Kind.NO_COMMIT_AT_REBALANCE,
-                        "The application repeated work that it could have committed at a rebalance.",
-                        found,
-                        "was repeated after a rebalance",
-                        "No instance had failed. Finish and commit the current records before the application gives up"
-                                + " their partition, as in onPartitionsRevoked."));
+        return warn(
+                Warning.Kind.NO_COMMIT_AT_REBALANCE,
+                "The application repeated work that it could have committed at a rebalance.",
+                selectUncommitted(Handover.REBALANCE),
+                "was repeated after a rebalance",
+                "No instance had failed. Finish and commit the current records before the application gives up"
+                        + " their partition, as in onPartitionsRevoked.");
     }
 
-    private Warning warn(Warning.Kind kind, String brief, List<Repetition> proved, String fate, String advice) {
+    /** Returns nothing if no repetition is proved. */
+    private Optional<Warning> warn(
+            Warning.Kind kind, String brief, List<Repetition> proved, String fate, String advice) {
+        if (proved.isEmpty()) {
+            return Optional.empty();
+        }
+
         Repetition first = proved.get(0);
         var reader = new TraceReader(history, first.input, Optional.empty());
         RecordTrace trace = TraceReader.readAll(history, List.of(reader)).get(first.input);
@@ -205,6 +212,6 @@ final class AvoidableDuplicates {
                 new Story.Signature(Set.of(Mechanism.REPEATED_WORK), Optional.empty()));
         long count = proved.stream().mapToInt(Repetition::input).distinct().count();
         String others = count > 1 ? " The same happened to " + Quantity.of(count - 1, "other record") + "." : "";
-        return new Warning(kind, brief, count, Explanation.of(story, advice + others));
+        return Optional.of(new Warning(kind, brief, count, Explanation.of(story, advice + others)));
     }
 }

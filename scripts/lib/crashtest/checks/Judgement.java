@@ -34,6 +34,7 @@ public final class Judgement {
             all.addAll(List.of(new RequestCheck(), IdCheck::check, new ReferenceCheck(), OrderCheck::check));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
+            all.add(LastOffsetCheck::checkLastRecords);
             all.addAll(remarks);
             all.addAll(List.of(new FaultCheck(), new CoverageCheck(), Clues::check));
             return all;

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
@@ -30,8 +32,17 @@ final class LastOffsetCheck {
     /** A new process began to fetch at each of these committed offsets. */
     private final Set<Place> resumptions = new HashSet<>();
 
-    /** The last record of a partition, at a time when the input had drained and every commit was one short. */
-    private Optional<Place> rest = Optional.empty();
+    private final BitSet inputsInOutput = new BitSet();
+    private long outputs;
+
+    /** Is true once the input had drained while every commit was one short. */
+    private boolean hasRested;
+
+    /** A record that was the last of its partition at such a time, and whose output had appeared. */
+    private Optional<Integer> handledAtRest = Optional.empty();
+
+    /** A fault can cause a correct commit from other code, such as that for a shutdown. */
+    private boolean wasShortBeforeFault;
 
     private boolean hasPassedLastRecord;
     private int shortCommits;
@@ -43,15 +54,37 @@ final class LastOffsetCheck {
 
     /** @param repeated the input records that have duplicates */
     static Optional<Warning> find(History history, List<Integer> repeated) {
+        return findShortCommits(history)
+                .flatMap(check -> check.handledAtRest.map(input -> check.warn(input, repeated)));
+    }
+
+    /** An application that holds its last records back has the same commits, and so has its reference run. */
+    static List<Finding> checkLastRecords(History history) {
+        if (history.header.compare() == Compare.IDS
+                || findShortCommits(history)
+                        .filter(check -> check.handledAtRest.isEmpty())
+                        .isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                new Finding.Doubt("The application never committed the last record of a partition, and its output"
+                        + " doesn't show whether it handled that record. Either it commits the last record's offset"
+                        + " instead of the next one, or it holds each record back until another one arrives."));
+    }
+
+    private static Optional<LastOffsetCheck> findShortCommits(History history) {
         if (history.hasHttpInput()
-                || history.all(Entry.PeriodEnd.class).stream().anyMatch(end -> coversLastInput(history, end))) {
+                || history.all(Entry.PeriodEnd.class).stream()
+                        .limit(1)
+                        .anyMatch(end -> coversLastInput(history, end))) {
             return Optional.empty();
         }
+        return Optional.of(new LastOffsetCheck(history))
+                .filter(check -> check.wasShortBeforeFault || check.isAlwaysShort());
+    }
 
-        LastOffsetCheck check = new LastOffsetCheck(history);
-        return check.rest
-                .filter(place -> !check.hasPassedLastRecord && check.shortCommits >= MIN_SHORT_COMMITS)
-                .flatMap(place -> check.warn(place, repeated));
+    private boolean isAlwaysShort() {
+        return hasRested && !hasPassedLastRecord && shortCommits >= MIN_SHORT_COMMITS;
     }
 
     /** This saves reading the history for most applications. */
@@ -69,12 +102,44 @@ final class LastOffsetCheck {
             if (committed.getOrDefault(partition, -1L) == fetch.offset()) {
                 resumptions.add(new Place(partition, fetch.offset()));
             }
-        } else if ((entry instanceof Entry.PeriodEnd || entry instanceof Entry.End) && rest.isEmpty() && isOneShort()) {
-            rest = lastDelivered.entrySet().stream()
-                    .map(last -> new Place(last.getKey(), last.getValue()))
-                    .filter(place -> place.offset > 0)
-                    .findFirst();
+        } else if (entry instanceof Entry.Output record && !record.reread()) {
+            addOutput(record.input(), 1);
+        } else if (entry instanceof Entry.SinkChange line) {
+            addOutput(line.input(), line.change());
+        } else if (entry instanceof Entry.Fault) {
+            wasShortBeforeFault |= isAlwaysShort();
+        } else if (entry instanceof Entry.PeriodEnd end) {
+            addRest(end.inputs());
+        } else if (entry instanceof Entry.End) {
+            addRest(inputs.count());
         }
+    }
+
+    private void addOutput(int input, int copies) {
+        outputs += copies;
+        if (input >= 0) {
+            inputsInOutput.set(input);
+        }
+    }
+
+    private void addRest(int fed) {
+        if (handledAtRest.isPresent() || !isOneShort()) {
+            return;
+        }
+
+        // Later on, the duplicates from a fault could make up for the missing records.
+        boolean hasOneOutputForEach = !hasRested && inputsInOutput.isEmpty() && outputs == fed;
+        hasRested = true;
+        handledAtRest = IntStream.range(0, fed)
+                .filter(input -> inputs.has(input) && (hasOneOutputForEach || inputsInOutput.get(input)))
+                .filter(input -> isLastDelivered(placeOf(input)))
+                .boxed()
+                .findFirst();
+    }
+
+    /** The history doesn't have commits of the offset 0. */
+    private boolean isLastDelivered(Place place) {
+        return place.offset > 0 && place.offset == lastDelivered.getOrDefault(place.partition, 0L);
     }
 
     /** A further input topic may be a table, which has no commits. */
@@ -96,28 +161,25 @@ final class LastOffsetCheck {
     }
 
     private boolean isOneShort() {
-        return lastDelivered.entrySet().stream()
-                .allMatch(last -> last.getValue().equals(committed.getOrDefault(last.getKey(), 0L)));
+        return shortCommits > 0
+                && lastDelivered.entrySet().stream()
+                        .allMatch(last -> last.getValue().equals(committed.getOrDefault(last.getKey(), 0L)));
     }
 
     private Place placeOf(int input) {
         return new Place(inputs.partition(input).toString(), inputs.offset(input));
     }
 
-    private Optional<Warning> warn(Place lastRecord, List<Integer> repeated) {
+    private Warning warn(int lastRecord, List<Integer> repeated) {
         List<Integer> resumed = repeated.stream()
                 .distinct()
                 .filter(input -> resumptions.contains(placeOf(input)))
                 .toList();
-        return IntStream.range(0, inputs.count())
-                .filter(input -> inputs.has(input) && placeOf(input).equals(lastRecord))
-                .boxed()
-                .findFirst()
-                .map(input -> new Warning(
-                        Warning.Kind.COMMITS_LAST_OFFSET,
-                        "The application commits the last record's offset instead of the next one.",
-                        resumed.size(),
-                        tell(input, resumed.contains(input))));
+        return new Warning(
+                Warning.Kind.COMMITS_LAST_OFFSET,
+                "The application commits the last record's offset instead of the next one.",
+                resumed.size(),
+                tell(lastRecord, resumed.contains(lastRecord)));
     }
 
     private Explanation tell(int input, boolean isRepeated) {

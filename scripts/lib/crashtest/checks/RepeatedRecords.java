@@ -1,11 +1,14 @@
 package scripts.lib.crashtest.checks;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Entry;
@@ -15,7 +18,20 @@ import scripts.lib.crashtest.history.OutputRoles;
 
 /** Reads from the history how each repeated record was delivered, written and committed. */
 final class RepeatedRecords {
-    /** What happened to one record. Each set contains the numbers of periods. */
+    /** How the processes that had a record gave it up without a commit. */
+    enum Handover {
+        STOP,
+        REBALANCE,
+        /** Several processes had the record, and the history doesn't show which of them handled it. */
+        EITHER
+    }
+
+    /** One process of an instance. Its stop may be recorded only after another instance has got its records. */
+    private static final class AppProcess {
+        OptionalInt stoppedInPeriod = OptionalInt.empty();
+    }
+
+    /** What happened to one record. */
     static final class Facts {
         int deliveries;
 
@@ -25,14 +41,24 @@ final class RepeatedRecords {
         /** It went through a topic that the application reads, whose deliveries the history lacks. */
         boolean hasFurtherStage;
 
-        /** It was delivered again, and the application had never tried to commit it. */
-        final BitSet redeliveredUncommitted = new BitSet();
+        /** For each period in which it was delivered again without any commit, the processes that had it before. */
+        private final Map<Integer, List<AppProcess>> uncommittedHolders = new HashMap<>();
 
-        /** It was delivered again, although it had been committed before the period began. */
+        private Optional<AppProcess> holder = Optional.empty();
+
+        /** The periods in which it was delivered again, although it had been committed before they began. */
         final BitSet redeliveredCommitted = new BitSet();
 
         /** The copies in each output that appeared before any fault could affect the record. */
         private final Map<String, Integer> undisturbedCopies = new HashMap<>();
+
+        /** Returns nothing unless the record was delivered again in this period, and no commit had been tried. */
+        Optional<Handover> handoverIn(int period) {
+            return uncommittedHolders.getOrDefault(period, List.of()).stream()
+                    .map(process ->
+                            process.stoppedInPeriod.equals(OptionalInt.of(period)) ? Handover.STOP : Handover.REBALANCE)
+                    .reduce((first, second) -> first == second ? first : Handover.EITHER);
+        }
 
         boolean isRepeatedUndisturbed() {
             return undisturbedCopies.values().stream().anyMatch(copies -> copies > 1);
@@ -42,8 +68,12 @@ final class RepeatedRecords {
     private final OutputRoles roles;
     private final Map<Integer, Facts> byInput = new HashMap<>();
     private final Map<String, NavigableMap<Long, Facts>> byOffset = new HashMap<>();
+    private final Map<Integer, AppProcess> processByInstance = new HashMap<>();
     private final Map<String, Long> sentCommits = new HashMap<>();
     private Map<String, Long> committedBeforePeriod = Map.of();
+
+    /** The stops at the end of the run have the number of the last period, but aren't part of its fault. */
+    private boolean isBetweenPeriods;
 
     /** No fault has happened since this record was fed. */
     private int firstUndisturbed;
@@ -65,6 +95,7 @@ final class RepeatedRecords {
                     .put(history.inputs.offset(input), facts);
         });
         history.replay((entry, period) -> {
+            followProcesses(entry, period);
             addTraffic(entry, period);
             addOutput(entry);
             followFaults(entry);
@@ -79,12 +110,31 @@ final class RepeatedRecords {
         return !sentCommits.isEmpty();
     }
 
+    private AppProcess processOf(int instance) {
+        return processByInstance.computeIfAbsent(instance, unused -> new AppProcess());
+    }
+
+    private void followProcesses(Entry entry, int period) {
+        if (entry instanceof Entry.PeriodStart || entry instanceof Entry.PeriodEnd) {
+            isBetweenPeriods = entry instanceof Entry.PeriodEnd;
+        } else if (entry instanceof Entry.Instance change) {
+            if (change.state().equals(Entry.Instance.STARTED)) {
+                processByInstance.remove(change.instance());
+            } else if (change.state().equals(Entry.Instance.STOPPED) && !isBetweenPeriods) {
+                processOf(change.instance()).stoppedInPeriod = OptionalInt.of(period);
+            }
+        }
+    }
+
     private void addTraffic(Entry entry, int period) {
         if (entry instanceof Evidence.Delivery delivery) {
             String partition = delivery.topic() + "-" + delivery.partition();
             byOffset.getOrDefault(partition, new TreeMap<>())
                     .subMap(delivery.first(), true, delivery.last(), true)
-                    .forEach((offset, facts) -> addDelivery(facts, partition, offset, period));
+                    .forEach((offset, facts) -> {
+                        addDelivery(facts, partition, offset, period);
+                        facts.holder = Optional.of(processOf(delivery.instance()));
+                    });
         } else if (entry instanceof Entry.Commit commit) {
             commit.offsets().forEach((partition, offset) -> sentCommits.merge(partition, offset, Math::max));
         } else if (entry instanceof Entry.PeriodEnd end) {
@@ -102,7 +152,9 @@ final class RepeatedRecords {
         if (facts.deliveries > 1 && offset < committedBeforePeriod.getOrDefault(partition, 0L)) {
             facts.redeliveredCommitted.set(period);
         } else if (facts.deliveries > 1 && offset >= sentCommits.getOrDefault(partition, 0L)) {
-            facts.redeliveredUncommitted.set(period);
+            facts.uncommittedHolders
+                    .computeIfAbsent(period, unused -> new ArrayList<>())
+                    .add(facts.holder.orElseThrow());
         }
     }
 

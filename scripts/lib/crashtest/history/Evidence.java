@@ -49,8 +49,10 @@ public final class Evidence {
         AMBIGUOUS
     }
 
+    /** @param connection numbers the connections to dependencies, and is missing in earlier histories */
     @Op("record-call")
-    public record RecordCall(int input, int instance, String name, CallResult result) implements Entry {}
+    public record RecordCall(int input, int instance, String name, CallResult result, Optional<Integer> connection)
+            implements Entry {}
 
     /** The application has closed or cancelled the call that a cell was holding for this record. */
     @Op("gave-up")

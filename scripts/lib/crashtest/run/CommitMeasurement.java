@@ -1,7 +1,8 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,11 +44,11 @@ record CommitMeasurement(Stage stage) {
 
     /** With auto.offset.reset=latest, a restart would skip the records of a partition that has no commit yet. */
     private void awaitCommitInEachPartition() throws Exception {
-        Set<TopicPartition> fed = IntStream.range(0, stage.progress.fed())
+        Map<TopicPartition, Long> fed = IntStream.range(0, stage.progress.fed())
                 .mapToObj(stage.progress.inputs::partition)
-                .collect(Collectors.toSet());
-        LongSupplier committed = () -> fed.stream()
-                .filter(partition -> stage.topics.committedOffset(partition).orElseThrow() > 0)
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+        LongSupplier committed = () -> fed.keySet().stream()
+                .filter(partition -> hasCommittedWork(partition, fed.get(partition)))
                 .count();
 
         stage.waits.await(
@@ -57,6 +58,12 @@ record CommitMeasurement(Stage stage) {
                     + committed.getAsLong() + " of the " + fed.size() + " partitions that got records. After a restart,"
                     + " it repeats or skips all records of the others."));
         }
+    }
+
+    /** An idle consumer may commit the offset 0. Otherwise, that can only be the offset of a partition's only record. */
+    private boolean hasCommittedWork(TopicPartition partition, long records) {
+        return stage.topics.committedOffset(partition).orElseThrow() > 0
+                || (records == 1 && stage.topics.hasCommit(partition));
     }
 
     /**
@@ -88,7 +95,8 @@ record CommitMeasurement(Stage stage) {
                 "the commit of the last records",
                 AppTimeouts.max(MIN_LAST_COMMIT_TIMEOUT, commitDelay.multipliedBy(2)),
                 () -> stage.progress.commitHabit() != CommitHabit.Kind.UNKNOWN);
-        return stage.progress.commitHabit() == CommitHabit.Kind.SUSPECTED;
+        CommitHabit.Kind habit = stage.progress.commitHabit();
+        return habit == CommitHabit.Kind.SUSPECTED || habit == CommitHabit.Kind.LAST_OFFSET;
     }
 
     /** Also returns true at the first sign that the application commits the last record's offset. */

@@ -12,6 +12,7 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.app.AppDrain;
+import scripts.lib.crashtest.app.CommitHabit;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.app.RunState;
@@ -137,6 +138,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         app.start();
         openWithoutFault("No fault");
         baseline.run();
+        confirmCommitHabit();
         close();
 
         History history = app.history();
@@ -154,6 +156,17 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             Judgement.findBlindSpot(history)
                     .ifPresent(reason -> surroundings.say(
                             "Warning: This run can't pass, but it goes on to look for losses. " + reason));
+        }
+    }
+
+    /**
+     * A slow application only seems to commit its last offsets, until its last output arrives. Once that is ruled out,
+     * a single correct commit, as at a shutdown, must not bring the long waits back.
+     */
+    private void confirmCommitHabit() throws Exception {
+        if (app.progress().commitHabit() == CommitHabit.Kind.LAST_OFFSET) {
+            drain.settle();
+            app.progress().fixCommitHabit(app.progress().commitHabit());
         }
     }
 

@@ -61,7 +61,7 @@ record ReferenceRuns(
             try (AutoCloseable application = session::close) {
                 session.expectResetSince(previous);
                 session.withholdRequests(RequestCheck.withoutEffect(recorded));
-                new Replay(app, recorded).run(original.loop().hasSeenLateOutput());
+                new Replay(app, recorded).run(original.loop());
             } catch (Cli.Exit e) {
                 history.accept(new Entry.End(
                         Entry.Ending.ABORTED,

@@ -23,8 +23,10 @@ final class Replay {
         drain = new AppDrain(app);
     }
 
-    /** @param hadLateOutput true if output of the recorded run came after its drain */
-    void run(boolean hadLateOutput) throws Exception {
+    /** @param original the loop of the recorded run, which has learned how the application behaves */
+    void run(PeriodLoop original) throws Exception {
+        // A replay can't feed records of its own to learn the habit.
+        app.progress().fixCommitHabit(original.app.progress().commitHabit());
         app.start();
         for (Entry.PeriodEnd period : periods()) {
             app.startPeriod("No fault");
@@ -37,7 +39,7 @@ final class Replay {
             drain.drain();
 
             // If no output came late in the run with faults, none will come late without them.
-            if (period.settled() && hadLateOutput) {
+            if (period.settled() && original.hasSeenLateOutput()) {
                 drain.settle();
             }
             app.endPeriod(period.settled());

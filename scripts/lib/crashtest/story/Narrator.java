@@ -41,6 +41,7 @@ public final class Narrator {
     public List<Story.Line> tell() {
         List<TraceEvent> events = trace.events().stream()
                 .filter(event -> !(event instanceof Boundary || event instanceof TraceEvent.ThreadDump))
+                .map(event -> event instanceof Attempt attempt ? attempt.withoutConnection() : event)
                 .toList();
 
         List<Story.Line> lines = new ArrayList<>();

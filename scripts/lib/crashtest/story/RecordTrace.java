@@ -82,6 +82,11 @@ public record RecordTrace(
         return before(TraceEvent::commitsRecord).all(GaveUp.class).findFirst().filter(gaveUp -> hasGivenUpForGood());
     }
 
+    /** Returns true if the process that gave up on the held call went on to commit the record. */
+    public boolean isCommittedAfterTimeout() {
+        return timeout().isPresent() && before(Restart.class::isInstance).isCommitted();
+    }
+
     RecordTrace afterHit() {
         return after(event -> event instanceof Attempt attempt && attempt.isHit());
     }
@@ -145,6 +150,7 @@ public record RecordTrace(
             }
             if (event instanceof Attempt next
                     && event.instance() == statement.instance()
+                    && next.connection().equals(statement.connection())
                     && next.name().target().equals(statement.name().target())) {
                 if (next.name().endsTransaction()) {
                     return next.outcome().reachedServer && !next.name().rollsBack();

@@ -30,8 +30,17 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** @param isHit true if a cell's fault was aimed at this attempt */
-    record Attempt(int instance, CallName name, Optional<UsualCall> usual, Outcome outcome, boolean isHit)
+    /**
+     * @param isHit true if a cell's fault was aimed at this attempt
+     * @param connection is known only for a call to a dependency
+     */
+    record Attempt(
+            int instance,
+            CallName name,
+            Optional<UsualCall> usual,
+            Outcome outcome,
+            boolean isHit,
+            Optional<Integer> connection)
             implements TraceEvent {
         @Override
         public boolean commitsRecord() {
@@ -40,6 +49,14 @@ public sealed interface TraceEvent {
 
         boolean isAt(UsualCall call) {
             return usual.equals(Optional.of(call));
+        }
+
+        Attempt withOutcome(Outcome other) {
+            return new Attempt(instance, name, usual, other, isHit, connection);
+        }
+
+        Attempt withoutConnection() {
+            return new Attempt(instance, name, usual, outcome, isHit, Optional.empty());
         }
     }
 
@@ -76,7 +93,10 @@ public sealed interface TraceEvent {
         }
     }
 
-    /** The application has closed or cancelled the held call, which therefore had no effect. */
+    /**
+     * The application has closed or cancelled the held call, which then counts as having no effect. In HTTP/2, a server
+     * can still get the call, directly followed by its cancellation.
+     */
     record GaveUp(int instance, long waitedMs) implements TraceEvent {
         /** A timeout is usually a round number, and the proxy's measurement is a few milliseconds off. */
         public String describeWait() {

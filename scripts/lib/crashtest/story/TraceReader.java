@@ -173,17 +173,16 @@ public final class TraceReader {
             boolean isRecorded = history.header.outputs().contains(write.topic())
                     || usualCalls.stream().anyMatch(call -> call.name().writesTo(write.topic()));
             if (aim.isEmpty() || !isInOwnPeriod || !isRecorded) {
-                addAttempt(write.instance(), name, outcomeOf(write.state()));
+                addAttempt(write.instance(), name, outcomeOf(write.state()), Optional.empty());
             }
         } else if (entry instanceof Entry.Commit commit && !isCommitted && covers(commit.offsets())) {
-            addAttempt(commit.instance(), CallName.OFFSET_COMMIT, Outcome.DONE);
+            addAttempt(commit.instance(), CallName.OFFSET_COMMIT, Outcome.DONE, Optional.empty());
         }
     }
 
     private void addGiveUp(Evidence.GaveUp gaveUp) {
-        events.replaceAll(event -> event instanceof Attempt held && held.isHit()
-                ? new Attempt(held.instance(), held.name(), held.usual(), Outcome.ABANDONED, true)
-                : event);
+        events.replaceAll(
+                event -> event instanceof Attempt held && held.isHit() ? held.withOutcome(Outcome.ABANDONED) : event);
         events.add(new GaveUp(gaveUp.instance(), gaveUp.waitedMs()));
         positions.remove(gaveUp.instance());
     }
@@ -229,19 +228,19 @@ public final class TraceReader {
             isHit = true;
             Optional<UsualCall> usual =
                     usualCalls.stream().skip(aim.get().callNumber - 1L).findFirst();
-            addAttempt(new Attempt(call.instance(), name, usual, aim.get().outcome, true));
+            addAttempt(new Attempt(call.instance(), name, usual, aim.get().outcome, true, call.connection()));
         } else {
-            addAttempt(call.instance(), name, outcomeOf(call.result()));
+            addAttempt(call.instance(), name, outcomeOf(call.result()), call.connection());
         }
     }
 
-    private void addAttempt(int instance, CallName name, Outcome outcome) {
+    private void addAttempt(int instance, CallName name, Outcome outcome, Optional<Integer> connection) {
         int start = positions.getOrDefault(instance, 0);
         Optional<UsualCall> usual = IntStream.range(start, start + usualCalls.size())
                 .mapToObj(position -> usualCalls.get(position % usualCalls.size()))
                 .filter(call -> call.name().equals(name))
                 .findFirst();
-        addAttempt(new Attempt(instance, name, usual, outcome, false));
+        addAttempt(new Attempt(instance, name, usual, outcome, false, connection));
     }
 
     /** A commit to Kafka can come at any time, and a retry begins with the first statement of its transaction. */
@@ -290,7 +289,7 @@ public final class TraceReader {
 
         if (!events.contains(Boundary.FAULT_END)) {
             events.replaceAll(event -> event instanceof Attempt held && held.outcome() == Outcome.DELAYED
-                    ? new Attempt(held.instance(), held.name(), held.usual(), Outcome.DISCARDED, true)
+                    ? held.withOutcome(Outcome.DISCARDED)
                     : event);
         }
     }

@@ -38,7 +38,11 @@ final class AppOffsets {
                         .partitionsToOffsetAndMetadata()
                         .get();
                 Map<TopicPartition, Long> offsets = new HashMap<>();
-                response.forEach((partition, offset) -> offsets.put(partition, offset == null ? 0 : offset.offset()));
+                response.forEach((partition, offset) -> {
+                    if (offset != null) {
+                        offsets.put(partition, offset.offset());
+                    }
+                });
                 byGroup.put(group, offsets);
             } catch (ExecutionException e) {
                 // While a coordinator is down, the previous offsets remain valid.
@@ -60,5 +64,15 @@ final class AppOffsets {
                 .map(group -> get(group, partition))
                 .min(Comparator.naturalOrder())
                 .or(() -> inputTopics.indexOf(partition.topic()) == 0 ? Optional.of(0L) : Optional.empty());
+    }
+
+    boolean hasCommit(String group, TopicPartition partition) {
+        return byGroup.getOrDefault(group, Map.of()).containsKey(partition);
+    }
+
+    /** Returns true if each of an input topic's groups has committed an offset for the partition. */
+    boolean hasInputCommit(TopicPartition partition) {
+        Set<String> groups = traffic.groupsByInputTopic.getOrDefault(partition.topic(), Set.of());
+        return !groups.isEmpty() && groups.stream().allMatch(group -> hasCommit(group, partition));
     }
 }

@@ -105,7 +105,7 @@ public final class AppSession {
         InputFeeder feeder = new InputFeeder(
                 setup.run().records(), inputs, requests.isPresent() ? requests.get() : inputTopics, RunClock.SYSTEM);
         InputProgress progress = requests.map(channel -> InputProgress.ofRequests(inputs, channel::isFinished, output))
-                .orElseGet(() -> InputProgress.ofTopics(inputs, offsets::ofInput, output));
+                .orElseGet(() -> InputProgress.ofTopics(inputs, offsets::ofInput, offsets::hasInputCommit, output));
         InputTopics topics = new LiveTopics(admin, setup.plan().topicNames(), inputTopics, offsets, traffic);
         state = new RunState(
                 setup.run(),

@@ -37,6 +37,14 @@ final class IntermediateTopics {
         return committed;
     }
 
+    /** Corrects the offsets of an application that commits the last record's offset instead of the next one. */
+    void includeLastRecords(Map<TopicPartition, Long> committed) {
+        committed.replaceAll((partition, offset) ->
+                traffic.partitionsByGroup.keySet().stream().anyMatch(group -> offsets.hasCommit(group, partition))
+                        ? offset + 1
+                        : offset);
+    }
+
     /** A group's lag doesn't answer this, because transaction markers and aborted records have offsets too. */
     synchronized boolean hasUnreadRecords(
             Map<TopicPartition, Long> committed, Map<TopicPartition, Long> highWatermarks) {

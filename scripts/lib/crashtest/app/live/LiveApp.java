@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.AppWaits;
+import scripts.lib.crashtest.app.CommitHabit;
 import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.history.Entry;
@@ -76,6 +77,9 @@ public final class LiveApp implements RunningApp {
     @Override
     public boolean areIntermediateTopicsDrained() throws InterruptedException {
         Map<TopicPartition, Long> committed = session.intermediateTopics.committedOffsets();
+        if (progress().commitHabit() == CommitHabit.Kind.LAST_OFFSET) {
+            session.intermediateTopics.includeLastRecords(committed);
+        }
         return highWatermarks(committed.keySet())
                 .filter(ends -> !session.intermediateTopics.hasUnreadRecords(committed, ends))
                 .isPresent();

@@ -22,6 +22,11 @@ record LiveTopics(Admin admin, List<String> names, TopicChannel channel, AppOffs
     }
 
     @Override
+    public boolean hasCommit(TopicPartition partition) {
+        return offsets.hasInputCommit(partition);
+    }
+
+    @Override
     public Map<String, Long> currentOffsets() throws InterruptedException {
         offsets.refresh();
         Map<String, Long> committed = new TreeMap<>();

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.IdleTimer;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.calls.Hook;
@@ -17,9 +18,6 @@ final class RebalanceOutage extends Toxics.Down {
 
     /** The application has filled its queues once it has fetched nothing more for this long. */
     private static final Duration FETCH_PAUSE = Duration.ofSeconds(1);
-
-    /** This outlasts the usual heartbeat interval. A consumer that retries inside its handler doesn't rejoin. */
-    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(6);
 
     /** After a rejoin, the application gets this long to act on its new partitions. */
     private static final Duration AFTER_REJOIN = Duration.ofMillis(500);
@@ -81,7 +79,7 @@ final class RebalanceOutage extends Toxics.Down {
         }
 
         if (hasPassed(AFTER_REJOIN, rejoinedAtNanos)
-                || hasPassed(REJOIN_TIMEOUT, changedAtNanos)
+                || hasPassed(AppTimeouts.REJOIN_TIMEOUT, changedAtNanos)
                 || stage.instances.exits() > exitsBefore) {
             revert();
         }

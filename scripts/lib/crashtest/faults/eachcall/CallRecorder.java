@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.CallName;
@@ -36,7 +38,11 @@ final class CallRecorder implements Interceptor {
     /** The latest poll on each connection. Only its response can show that it concerns the record. */
     private final Map<Object, Call> openPolls = new HashMap<>();
 
+    /** The keys are weak, so that the buffers of a closed connection are freed. */
+    private final Map<Object, Integer> connectionNumbers = new WeakHashMap<>();
+
     private final Set<Entry> omissions = new HashSet<>();
+    private int connections;
     private Trap trap;
     private int input;
     private int calls;
@@ -65,6 +71,7 @@ final class CallRecorder implements Interceptor {
         openPolls.remove(call.connection());
 
         if (!hadFired && trap.hasFired()) {
+            followEarlierRecords(call, treatment);
             record(input, call, Evidence.CallResult.HIT);
         } else if (treatment == Treatment.Plain.FORWARD) {
             follow(call, Evidence.CallResult.DONE);
@@ -83,7 +90,28 @@ final class CallRecorder implements Interceptor {
         return treatment;
     }
 
-    private void follow(Call call, Evidence.CallResult result) {
+    /** A batch can also contain the record of an earlier cell, whose trace would otherwise lack this attempt. */
+    private void followEarlierRecords(Call hit, Treatment treatment) {
+        List<Integer> earlier = inputsOf(hit).stream()
+                .filter(index -> index != input && followed.contains(index))
+                .toList();
+        if (treatment instanceof Treatment.Hold hold) {
+            hold.release().thenRun(() -> recordAll(earlier, hit, Evidence.CallResult.DONE));
+        } else if (treatment instanceof Treatment.LoseResponse) {
+            recordAll(earlier, hit, Evidence.CallResult.DONE);
+        } else {
+            recordAll(
+                    earlier,
+                    hit,
+                    treatment instanceof Treatment.Fail ? Evidence.CallResult.FAILED : Evidence.CallResult.HELD);
+        }
+    }
+
+    private synchronized void recordAll(List<Integer> inputs, Call call, Evidence.CallResult result) {
+        inputs.forEach(index -> record(index, call, result));
+    }
+
+    private Set<Integer> inputsOf(Call call) {
         Set<Integer> inputs = new HashSet<>(call.inputs());
         if (call.genericName().endsTransaction()) {
             inputs.addAll(inputsByConnection.getOrDefault(call.connection(), Set.of()));
@@ -93,7 +121,11 @@ final class CallRecorder implements Interceptor {
         if (trap.sequence.containsId(call.content())) {
             inputs.add(input);
         }
+        return inputs;
+    }
 
+    private void follow(Call call, Evidence.CallResult result) {
+        Set<Integer> inputs = inputsOf(call);
         if (!inputs.isEmpty()) {
             inputs.stream().filter(followed::contains).forEach(index -> record(index, call, result));
         } else if (trap.sequence.background.includes(call)) {
@@ -137,6 +169,9 @@ final class CallRecorder implements Interceptor {
 
     private Entry describe(int index, Call call, Evidence.CallResult result) {
         String name = stage.plan.secrets().hide(call.genericName().toString());
-        return new Evidence.RecordCall(index, call.instance(), name, result);
+        Optional<Integer> connection = call.genericName().goesToKafka() || result == Evidence.CallResult.AMBIGUOUS
+                ? Optional.empty()
+                : Optional.of(connectionNumbers.computeIfAbsent(call.connection(), unused -> ++connections));
+        return new Evidence.RecordCall(index, call.instance(), name, result, connection);
     }
 }

@@ -97,11 +97,9 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
 
     /** Once the application has given up on the held call, the rest of the cell's fault no longer matters. */
     private boolean isLostAtTimeout() {
-        boolean isCommittedAfterwards = trace.timeout().isPresent()
-                && trace.before(TraceEvent.Restart.class::isInstance).isCommitted();
         boolean wasCrashed = trace.before(TraceEvent.Boundary.FAULT_END::equals).has(TraceEvent.Restart.class)
                 && !trace.neededRestart();
-        return isLost() && trace.hasGivenUpForGood() && (isCommittedAfterwards || !wasCrashed);
+        return isLost() && trace.hasGivenUpForGood() && (trace.isCommittedAfterTimeout() || !wasCrashed);
     }
 
     private boolean isLost() {

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.time.Duration;
 import java.util.Optional;
+import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.faults.Stage;
@@ -10,9 +11,6 @@ import scripts.lib.crashtest.faults.Stage;
 abstract class Trial implements Trap.Action {
     /** A call that has no response for this long waits for a lock, which the held call's transaction owns. */
     static final Duration LOCK_WAIT = Duration.ofMillis(1_500);
-
-    /** This outlasts the usual heartbeat interval. A consumer that retries inside its handler doesn't rejoin. */
-    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(6);
 
     /** What a trial knows once its trap has fired. */
     record Hit(int input, int callNumber, boolean isPollers, Instance caller, Trap trap) {}
@@ -37,7 +35,7 @@ abstract class Trial implements Trap.Action {
     }
 
     void awaitRejoin(Instance instance, int earlierJoins) throws Exception {
-        stage.waits.within(REJOIN_TIMEOUT, () -> instance.joins() > earlierJoins);
+        stage.waits.within(AppTimeouts.REJOIN_TIMEOUT, () -> instance.joins() > earlierJoins);
         stage.waits.watchFor(SingleRecords.QUIET_TIME);
     }
 

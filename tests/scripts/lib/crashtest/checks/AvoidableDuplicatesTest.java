@@ -181,4 +181,35 @@ class AvoidableDuplicatesTest {
 
         assertWarnings(kinds);
     }
+
+    /** Instance 2 is removed. Its exit is recorded late, and the end of the run stops instance 1 too. */
+    @ParameterizedTest
+    @CsvSource({
+        "2, no-commit-at-stop, The application exited without committing",
+        "1, no-commit-at-rebalance, No instance had failed.",
+        "2 1, no-commit-at-stop, One instance exited and another gave up the partition"
+    })
+    void aStopIsBlamedOnlyForTheRecordsOfTheStoppedInstance(String holders, String kind, String advice) {
+        afterCleanStart().feed(1, "remove-app", FaultTarget.APP);
+        for (String holder : holders.split(" ")) {
+            history.add(new Evidence.Delivery(Integer.parseInt(holder), "in", 0, 2, 2));
+        }
+        history.write("out", "c").add(delivery(2, 2)).write("out", "c");
+        history.add(new Entry.Instance(2, Entry.Instance.STOPPED, Optional.empty(), Instant.EPOCH))
+                .drain();
+        history.add(instance(Entry.Instance.STOPPED));
+
+        assertWarnings(kind);
+        Event warning = history.judge().objects("warnings").get(0);
+        assertTrue(warning.text("conclusion").startsWith(advice), warning.toString());
+    }
+
+    @Test
+    void aSecondFetchOfTheOnlyInstanceIsNoRebalance() {
+        afterCleanStart().feed(1, "stop-app", FaultTarget.APP);
+        history.add(instance(Entry.Instance.STOPPED)).add(instance(Entry.Instance.STARTED));
+        history.add(delivery(2, 2)).add(delivery(2, 2)).write("out", "c c").drain();
+
+        assertWarnings("");
+    }
 }

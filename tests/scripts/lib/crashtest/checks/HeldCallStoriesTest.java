@@ -33,7 +33,7 @@ class HeldCallStoriesTest {
     private void hit(int input) {
         history.add(new Evidence.Focus(input))
                 .add(new Evidence.Delivery(1, "in", 0, input, input))
-                .add(new Evidence.RecordCall(input, 1, "api: POST", Evidence.CallResult.HIT));
+                .add(new Evidence.RecordCall(input, 1, "api: POST", Evidence.CallResult.HIT, Optional.empty()));
     }
 
     private void crashAfter(int records, Entry... duringHold) {
@@ -67,7 +67,11 @@ class HeldCallStoriesTest {
 
     @Test
     void aCommitDuringARetryIsNotAnIgnoredTimeout() {
-        crashAfter(1, GAVE_UP, new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HELD), commit(2));
+        crashAfter(
+                1,
+                GAVE_UP,
+                new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HELD, Optional.empty()),
+                commit(2));
 
         Event story = firstStory();
 

@@ -276,10 +276,14 @@ class JudgementTest {
                         new Evidence.UsualCall(2, "api: POST", false, false, Optional.empty(), List.of()),
                         new Evidence.Focus(1),
                         delivery,
-                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
+                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT, Optional.empty()),
                         delivery,
                         new Evidence.RecordCall(
-                                1, 1, last == Evidence.CallResult.DONE ? "api: GET" : "api: POST", last),
+                                1,
+                                1,
+                                last == Evidence.CallResult.DONE ? "api: GET" : "api: POST",
+                                last,
+                                Optional.empty()),
                         new Entry.Commit(1, "g", Map.of("in-0", 2L), Instant.EPOCH),
                         new TestedCell(2, CallFault.STOP, Optional.of(1), Optional.empty()))
                 .forEach(history::add);
@@ -295,7 +299,7 @@ class JudgementTest {
                         new PlannedTable(List.of("api: POST"), List.of(1), List.of("error"), false),
                         new Evidence.UsualCall(1, "api: POST", false, false, Optional.empty(), List.of()),
                         new Evidence.Focus(1),
-                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT),
+                        new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT, Optional.empty()),
                         new Entry.Write(1, "retry", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(1)),
                         new Entry.Commit(1, "g", Map.of("in-0", 2L), Instant.EPOCH),
                         new TestedCell(1, CallFault.ERROR, Optional.of(1), Optional.empty()))
@@ -596,10 +600,10 @@ class JudgementTest {
                 .add(new Evidence.UsualCall(1, "api: POST", false, false, Optional.empty(), List.of()))
                 .add(new Evidence.Focus(1))
                 .add(delivery)
-                .add(new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT))
+                .add(new Evidence.RecordCall(1, 1, "api: POST", Evidence.CallResult.HIT, Optional.empty()))
                 .add(new TestedCell(1, CallFault.ERROR, Optional.of(1), Optional.empty()))
                 .write("out", "b")
-                .add(new Evidence.RecordCall(2, 1, "api: POST", Evidence.CallResult.HIT))
+                .add(new Evidence.RecordCall(2, 1, "api: POST", Evidence.CallResult.HIT, Optional.empty()))
                 .add(new TestedCell(1, CallFault.STOP, Optional.of(2), Optional.empty()))
                 .add(delivery)
                 .write("out", "b c");

@@ -46,6 +46,10 @@ final class Design {
         /** It commits nothing once the input has had a transaction. */
         STOPS_COMMITTING_AT_GAP,
         COMMITS_ONLY_ONCE,
+        /** It commits the offset of its last record, instead of the next one, except at SIGTERM. */
+        COMMITS_LAST_OFFSET,
+        /** It handles a record only once the next one of its partition has arrived. */
+        HOLDS_LAST_RECORD,
         /** After a restart, it continues at the end of each partition. */
         RESTARTS_AT_END,
         STALLS_AFTER_RESTART,
@@ -95,6 +99,10 @@ final class Design {
     /** A concurrent application publishes nothing while one of its calls waits. */
     boolean publishesInOrder;
 
+    /** It retries a failed call inside its handler, and therefore can't rejoin its group meanwhile. */
+    boolean retriesInHandler;
+
+    boolean exitsAfterErrors;
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;

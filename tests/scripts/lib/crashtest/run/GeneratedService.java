@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -83,24 +84,24 @@ final class GeneratedService implements ServiceLogic {
 
     @Override
     public void onSigterm() {
-        leavePartitions(blueprint.commitStyle().commitsAtStop());
+        leavePartitions(blueprint.commitStyle().commitsAtStop(), record -> record.wasLeftAtStop = true);
         jobs.clear();
     }
 
     @Override
     public void onRevoke() {
-        leavePartitions(blueprint.commitStyle().commitsAtRevoke());
+        leavePartitions(blueprint.commitStyle().commitsAtRevoke(), record -> record.wasLeftAtRevoke = true);
     }
 
     /** Only a service that is at rest can commit without including an unfinished record. */
-    private void leavePartitions(boolean commits) {
+    private void leavePartitions(boolean commits, Consumer<RecordFacts> noteUncommitted) {
         if (!jobs.isEmpty() || !fetched.isEmpty() || ending.isPresent()) {
             return;
         }
         if (commits) {
             commit();
         }
-        committable.stream().forEach(index -> facts.get(index).wasLeftUncommitted = true);
+        committable.stream().mapToObj(facts::get).forEach(noteUncommitted);
     }
 
     @Override
@@ -340,7 +341,7 @@ final class GeneratedService implements ServiceLogic {
         /** An old record that is delivered again can run into the fault that was aimed at a newer one. */
         private void blameForRestart() {
             for (int index : inputs) {
-                facts.get(index).causedRestart |= !facts.get(index).isRevisited;
+                facts.get(index).causedRestart |= !facts.get(index).isRevisited && !facts.get(index).sharedLaterFault;
             }
         }
 
@@ -374,6 +375,9 @@ final class GeneratedService implements ServiceLogic {
         private CompletableFuture<Boolean> call(Operation operation) {
             Treatment treatment = send(operation);
             sentAtMs = nowMs;
+            if (treatment != Treatment.Plain.FORWARD) {
+                noteSharedFault();
+            }
             note(record -> {
                 record.isHeld |= treatment instanceof Treatment.Hold;
                 if (treatment != Treatment.Plain.FORWARD && record.disturbance == null) {
@@ -393,6 +397,13 @@ final class GeneratedService implements ServiceLogic {
             });
         }
 
+        /** A batch can contain the record of an earlier cell when a fault hits its newest record. */
+        private void noteSharedFault() {
+            if (facts.get(Collections.max(inputs)).disturbance == null) {
+                note(record -> record.sharedLaterFault |= record.disturbance != null);
+            }
+        }
+
         private void execute(Operation operation) {
             if (operation == Operation.COMMIT) {
                 transaction.forEach(this::takeEffect);
@@ -407,6 +418,10 @@ final class GeneratedService implements ServiceLogic {
 
         private void takeEffect(Operation operation) {
             note(record -> record.effects.add(operation));
+            int newest = world.kafka().inputs.count() - 1;
+            if (inputs.contains(newest)) {
+                facts.get(newest).effectsBeforeNextRecord.add(operation);
+            }
             if (operation == Operation.PUBLISH) {
                 recordWrite("out");
             }
@@ -415,7 +430,8 @@ final class GeneratedService implements ServiceLogic {
                 RecordFacts record = facts.get(index);
                 boolean mayRepeat = operation == Operation.PUBLISH || !blueprint.isIdempotent();
                 if (record.copies == 0 || mayRepeat) {
-                    record.isRepeatedForLackOfCommit |= record.copies > 0 && record.wasLeftUncommitted;
+                    record.isRepeatedForLackOfCommit |=
+                            record.copies > 0 && (record.wasLeftAtStop || record.wasLeftAtRevoke);
                     store(index);
                 }
                 if (storesTwice && mayRepeat) {

@@ -43,9 +43,21 @@ class GeneratedServicesTest {
         checkSeeds(0, 200);
     }
 
-    /** These services retry a held call after a timeout, and a timer commits meanwhile. */
     @ParameterizedTest
-    @ValueSource(longs = {2_065, 2_420, 2_422})
+    @ValueSource(
+            longs = {
+                // These services retry a held call after a timeout, and a timer commits meanwhile.
+                2_065,
+                2_420,
+                2_422,
+                // These have the records of two cells in one batch.
+                1_793,
+                6_577,
+                // This one gets around a failing call just before SIGTERM.
+                5_905,
+                // This one abandons a transaction, and repeats it on another connection.
+                9_170
+            })
     void rareDesignsAgreeWithTheirOwnRecords(long seed) {
         checkSeeds(seed, seed + 1);
     }
@@ -148,12 +160,12 @@ class GeneratedServicesTest {
             boolean reportsDamage = kinds.contains(Warning.Kind.REPEATS_AFTER_RECOVERY);
             assertTrue(reportsDamage || damaged < RecoveryProbe.RECORDS, damaged + " damaged records: " + context);
 
-            boolean lacksCommit = facts.values().stream().anyMatch(record -> record.isRepeatedForLackOfCommit);
-            assertEquals(
-                    lacksCommit && !usesLastOffset && !reportsDamage,
-                    kinds.contains(Warning.Kind.NO_COMMIT_AT_STOP)
-                            || kinds.contains(Warning.Kind.NO_COMMIT_AT_REBALANCE),
-                    "missing commit: " + context);
+            // If a record got around a failing call, no history proves that it was finished, so a warning is optional.
+            boolean reportsCommit = kinds.contains(Warning.Kind.NO_COMMIT_AT_STOP)
+                    || kinds.contains(Warning.Kind.NO_COMMIT_AT_REBALANCE);
+            boolean lacksCommit = facts.values().stream()
+                    .anyMatch(record -> record.isRepeatedForLackOfCommit && (reportsCommit || !record.evadedFault));
+            assertEquals(lacksCommit && !usesLastOffset && !reportsDamage, reportsCommit, "missing commit: " + context);
         }
 
         private boolean isTrue(Warning warning) {
@@ -164,8 +176,9 @@ class GeneratedServicesTest {
                 case REPEATS_AFTER_RECOVERY -> record.isRepeatedByDamage;
                 case COMMITS_LAST_OFFSET -> style.usesLastOffset();
                 case NO_COMMIT_AT_STOP ->
-                    record.isRepeatedForLackOfCommit && !(style.commitsAtStop() && style.commitsAtRevoke());
-                case NO_COMMIT_AT_REBALANCE -> record.isRepeatedForLackOfCommit && !style.commitsAtRevoke();
+                    record.isRepeatedForLackOfCommit && record.wasLeftAtStop && !style.commitsAtStop();
+                case NO_COMMIT_AT_REBALANCE ->
+                    record.isRepeatedForLackOfCommit && record.wasLeftAtRevoke && !style.commitsAtRevoke();
                 case REPEATS_WITHOUT_FAULT, IGNORES_COMMITS -> false;
             };
         }
@@ -196,13 +209,12 @@ class GeneratedServicesTest {
                 assertEquals(record.causedRestart, marks.contains("restarted"), "restarted: " + context);
                 assertEquals(isStoredAndDead(record), marks.contains("dead-lettered"), "dead-lettered: " + context);
 
-                // A commit that is one short also lets later faults repeat the record, which the mark leaves out.
-                if (marks.contains("written-twice") || !blueprint.commitStyle().usesLastOffset()) {
-                    assertEquals(
-                            hasUncheckedRepetition(record),
-                            marks.contains("written-twice"),
-                            "written-twice: " + context);
-                }
+                // A commit that is one short also lets later faults repeat the record, which the mark may leave out.
+                boolean isMarked = marks.contains("written-twice");
+                List<Operation> effects = isMarked || !blueprint.commitStyle().usesLastOffset()
+                        ? record.effects
+                        : record.effectsBeforeNextRecord;
+                assertEquals(hasUncheckedRepetition(effects), isMarked, "written-twice: " + context);
             }
         }
 
@@ -234,12 +246,12 @@ class GeneratedServicesTest {
         }
 
         /** A sink is known to check a write only if that is the service's only one. */
-        private boolean hasUncheckedRepetition(RecordFacts record) {
+        private boolean hasUncheckedRepetition(List<Operation> effects) {
             List<Operation> writes = blueprint.calls().stream()
                     .filter(Operation::writesToDatabase)
                     .toList();
             return !writes.equals(List.of(Operation.STORE))
-                    && writes.stream().anyMatch(write -> Collections.frequency(record.effects, write) > 1);
+                    && writes.stream().anyMatch(write -> Collections.frequency(effects, write) > 1);
         }
 
         private void checkAdvice(Finding.Cause cause) {

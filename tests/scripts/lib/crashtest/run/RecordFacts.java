@@ -9,6 +9,9 @@ final class RecordFacts {
     /** The calls that took effect for good, once for each time. */
     final List<Blueprint.Operation> effects = new ArrayList<>();
 
+    /** The effects that came before another record was fed, which no later fault can have caused. */
+    final List<Blueprint.Operation> effectsBeforeNextRecord = new ArrayList<>();
+
     /** The first call for the record that the proxy didn't simply forward, and what it did instead. */
     Blueprint.Operation disturbedCall;
 
@@ -36,10 +39,16 @@ final class RecordFacts {
     /** The record was fetched again after a fault had hit a later one. */
     boolean isRevisited;
 
+    /** The record was in the batch of a later record when a fault hit that one. */
+    boolean sharedLaterFault;
+
     boolean isRepeatedByDamage;
 
-    /** The record was finished but not committed when its instance stopped or lost its partitions in good order. */
-    boolean wasLeftUncommitted;
+    /** The record was finished but not committed when its instance got SIGTERM. */
+    boolean wasLeftAtStop;
+
+    /** The same happened when its instance gave up its partitions. */
+    boolean wasLeftAtRevoke;
 
     boolean isRepeatedForLackOfCommit;
 

@@ -45,7 +45,8 @@ final class SimulatedApp implements RunningApp {
                                 kafka.inputs,
                                 index -> kafka.inputs.isCommitted(index, kafka::committedOffset),
                                 output.recorder)
-                        : InputProgress.ofTopics(kafka.inputs, kafka::committedOffset, output.recorder));
+                        : InputProgress.ofTopics(
+                                kafka.inputs, kafka::committedOffset, kafka::hasCommit, output.recorder));
         Calls calls = new Calls(new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {})));
         state = new RunState(plan, clock, group, kafka, calls, input);
         kafka.hasGroup = design.storesInDatabase || design.instances > 1;

@@ -81,6 +81,11 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     }
 
     @Override
+    public boolean hasCommit(TopicPartition partition) {
+        return committed[partition.partition()] > 0;
+    }
+
+    @Override
     public Map<String, Long> currentOffsets() {
         return IntStream.range(0, PARTITIONS)
                 .boxed()

@@ -126,7 +126,7 @@ final class SimulatedService implements ServiceLogic {
 
     @Override
     public void onSigterm() {
-        if (design.bug == Bug.COMMITS_AT_STOP) {
+        if (design.bug == Bug.COMMITS_AT_STOP || (design.bug == Bug.COMMITS_LAST_OFFSET && work.isEmpty())) {
             recordCommit(positions);
             storeOffsets(positions);
         }
@@ -150,7 +150,7 @@ final class SimulatedService implements ServiceLogic {
 
     @Override
     public void tick(long nowMs, BooleanSupplier isAlive) {
-        if (generation != group.generation()) {
+        if (generation != group.generation() && !(design.retriesInHandler && failingInput.isPresent())) {
             rejoin();
         }
         waitingCalls.removeIf(CompletableFuture::isDone);
@@ -180,7 +180,11 @@ final class SimulatedService implements ServiceLogic {
             }
             long first = positions[partition];
             for (int taken = 0; taken < MAX_BATCH && indexAt(partition) < kafka.inputs.count(); taken++) {
-                batch.add(indexAt(partition));
+                if (design.bug != Bug.HOLDS_LAST_RECORD) {
+                    batch.add(indexAt(partition));
+                } else if (positions[partition] > startPositions[partition]) {
+                    batch.add(indexAt(partition) - SimulatedKafka.PARTITIONS);
+                }
                 positions[partition]++;
                 kafka.deliveredRecords++;
             }
@@ -271,6 +275,7 @@ final class SimulatedService implements ServiceLogic {
                 store("in.DLT", index);
                 return true;
             }
+            hasExited |= !isDone && design.exitsAfterErrors;
             failingInput = isDone ? OptionalInt.empty() : OptionalInt.of(index);
             return isDone;
         };
@@ -343,7 +348,12 @@ final class SimulatedService implements ServiceLogic {
     }
 
     /** A lost response doesn't keep the commit from taking effect. */
-    private boolean commit(long[] offsets) {
+    private boolean commit(long[] nextOffsets) {
+        long[] offsets = nextOffsets.clone();
+        if (design.bug == Bug.COMMITS_LAST_OFFSET || design.bug == Bug.HOLDS_LAST_RECORD) {
+            ownPartitions().forEach(own -> offsets[own] = Math.max(kafka.committed[own], nextOffsets[own] - 1));
+        }
+
         if ((design.bug == Bug.STOPS_COMMITTING_AT_GAP && kafka.hasGaps)
                 || (design.bug == Bug.COMMITS_ONLY_ONCE && kafka.commitsOffsets())) {
             return true;

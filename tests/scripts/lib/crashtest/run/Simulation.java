@@ -83,7 +83,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
         app.history().all(Entry.PeriodEnd.class).forEach(end -> periodEnds.add(end.inputs()));
         while (problem.isEmpty() && ReferenceCheck.needsReference(app.history())) {
             SimulatedApp reference = new SimulatedApp(design, plan);
-            new Replay(reference, app.history()).run(loop.hasSeenLateOutput());
+            new Replay(reference, app.history()).run(loop);
             app.references.add(reference.history());
         }
     }

@@ -81,7 +81,8 @@ class AppDiagnosisTest {
     }
 
     private AppDiagnosis assertEndsWith(String reason) {
-        InputProgress progress = InputProgress.ofTopics(inputs, partition -> Optional.of(0L), session.output);
+        InputProgress progress =
+                InputProgress.ofTopics(inputs, partition -> Optional.of(0L), partition -> false, session.output);
         var input = new RunState.InputSide(null, null, progress);
         var state = new RunState(session.setup.run(), new LateClock(), null, session.traffic, null, input);
         var diagnosis = new AppDiagnosis(session.setup, state, session.traffic, session.topics, session.instance);

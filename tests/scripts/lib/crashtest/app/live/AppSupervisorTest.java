@@ -48,7 +48,8 @@ class AppSupervisorTest {
     private void start(List<String> program, String... options) throws Exception {
         session = new OfflineSession(directory, program, options);
         inputs.put(new Entry.Input(0, "a", "in", 0, 0, 0, Entry.Outcome.ACKNOWLEDGED));
-        var progress = InputProgress.ofTopics(inputs, partition -> Optional.of(committedOffset), session.output);
+        var progress = InputProgress.ofTopics(
+                inputs, partition -> Optional.of(committedOffset), partition -> committedOffset > 0, session.output);
         var input = new RunState.InputSide(null, null, progress);
         state = new RunState(session.setup.run(), null, null, session.traffic, null, input);
         session.instance.start();

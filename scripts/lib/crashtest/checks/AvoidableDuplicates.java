@@ -170,7 +170,8 @@ final class AvoidableDuplicates {
                 "The application repeated work that it could have committed at SIGTERM.",
                 selectUncommitted(Handover.STOP),
                 "was repeated after SIGTERM",
-                "The application exited without committing the record, although it had the time." + advice);
+                "The application exited without committing the record, although SIGTERM lets it finish first."
+                        + advice);
         return certain.or(() -> warn(
                 Warning.Kind.NO_COMMIT_AT_STOP,
                 "The application repeated work that it could have committed at SIGTERM or at a rebalance.",
@@ -211,7 +212,7 @@ final class AvoidableDuplicates {
                 new Narrator(trace, Optional.empty()).tell(),
                 new Story.Signature(Set.of(Mechanism.REPEATED_WORK), Optional.empty()));
         long count = proved.stream().mapToInt(Repetition::input).distinct().count();
-        String others = count > 1 ? " The same happened to " + Quantity.of(count - 1, "other record") + "." : "";
-        return Optional.of(new Warning(kind, brief, count, Explanation.of(story, advice + others)));
+        String others = count > 1 ? "The same happened to " + Quantity.of(count - 1, "other record") + ". " : "";
+        return Optional.of(new Warning(kind, brief, count, Explanation.of(story, others + advice)));
     }
 }

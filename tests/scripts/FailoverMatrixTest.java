@@ -234,6 +234,20 @@ class FailoverMatrixTest {
         }
     }
 
+    @Tag("nightly")
+    @Test
+    @Order(4)
+    void withoutAcksARunBelowTheMinIsrStillCountsItsRecords() throws Exception {
+        String arguments = "--acks 0 --min-isr 3 --fault kill-leader --rate 100 --json --data-dir "
+                + TestCluster.HOME.resolve("owned/cluster") + " --out " + folder.resolve("hidden");
+
+        TestCluster.Run run = TestCluster.run(FailoverMatrix::run, arguments.split(" "));
+
+        Map<String, Object> cell =
+                TestCluster.ofType(run.events(), "matrix-run").get(0);
+        assertTrue(cell.get("indeterminateLanded") instanceof Integer landed && landed > 0, run.toString());
+    }
+
     /** Only the second fault needs links, so the matrix must replace its cluster between the two. */
     @Tag("nightly")
     @Test

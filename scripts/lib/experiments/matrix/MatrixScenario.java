@@ -23,6 +23,8 @@ import scripts.lib.faults.model.ProcessFault;
  * engine then reverts the fault.
  */
 final class MatrixScenario {
+    private static final int REPLICAS = 3;
+
     private final MatrixRun.Plan plan;
     private final MatrixCell.Fault fault;
     private final MatrixLoad load;
@@ -54,17 +56,24 @@ final class MatrixScenario {
 
     private List<ScenarioAction> injectAndAwait() throws Exception {
         return switch (fault) {
-            case KILL_LEADER, STOP_LEADER, DISCONNECT_LEADER, POWER_OFF_LEADER -> List.of(onLeader(), await(WRITES));
+            case KILL_LEADER, STOP_LEADER, DISCONNECT_LEADER, POWER_OFF_LEADER -> List.of(onLeader(), awaitWrites());
             case PAUSE_LEADER -> List.of(onLeader(), await(NEW_LEADERS));
-            case ISOLATE_LEADER -> List.of(onLeader(), await(NEW_LEADERS), await(WRITES));
-            case KILL_CONTROLLER -> List.of(on("controller"), await(WRITES));
+            case ISOLATE_LEADER -> List.of(onLeader(), await(NEW_LEADERS), awaitWrites());
+            case KILL_CONTROLLER -> List.of(on("controller"), awaitWrites());
             case TWO_OF_THREE -> List.of(on("controller"), on("random"), await(NO_QUORUM));
             case POWER_OFF_ALL -> List.of(on("all"));
             case POWER_OFF_LAST -> powerOffLastReplica();
-            case KILL_COORDINATOR -> List.of(on("coordinator:" + group.orElseThrow()), await(WRITES));
-            case KILL_MEMBER, PAUSE_MEMBER -> List.of(on(null), await(WRITES));
+            case KILL_COORDINATOR -> List.of(on("coordinator:" + group.orElseThrow()), awaitWrites());
+            case KILL_MEMBER, PAUSE_MEMBER -> List.of(on(null), awaitWrites());
             case LOSE_ANSWERS -> throw new IllegalStateException(fault + " applies only to a list of programs");
         };
+    }
+
+    /** With acks=0, only the high watermark shows a write, and it doesn't advance below the min ISR. */
+    private ScenarioAction awaitWrites() {
+        boolean areWritesHidden =
+                group.isEmpty() && plan.cell().acks().equals("0") && plan.cell().minIsr() == REPLICAS;
+        return await(areWritesHidden ? NEW_LEADERS : WRITES);
     }
 
     private ScenarioAction on(String target) {

@@ -197,7 +197,8 @@ public final class TestExecution implements TestExecutionListener {
             case ABORTED -> report(test, Status.SKIPPED, countTests(test), problem == null ? "" : problem.getMessage());
             case FAILED -> {
                 TestCluster.endChildren(startNanos.get(test.getUniqueId()));
-                report(test, Status.FAILED, 1, stackTrace(problem));
+                TestOutcome failure = toOutcome(test, Status.FAILED, 1, stackTrace(problem));
+                outcomes.accept(problem != null && WrongVerdicts.mayExplain(problem) ? failure.withoutRetry() : failure);
             }
         }
     }
@@ -230,9 +231,13 @@ public final class TestExecution implements TestExecutionListener {
     }
 
     private void report(TestIdentifier test, Status status, int tests, String details) {
+        outcomes.accept(toOutcome(test, status, tests, details));
+    }
+
+    private TestOutcome toOutcome(TestIdentifier test, Status status, int tests, String details) {
         long now = System.nanoTime();
         double seconds = (now - startNanos.getOrDefault(test.getUniqueId(), now)) / 1e9;
-        outcomes.accept(new TestOutcome(
+        return new TestOutcome(
                 test.getUniqueId(),
                 name(test),
                 level(test),
@@ -240,7 +245,7 @@ public final class TestExecution implements TestExecutionListener {
                 tests,
                 seconds,
                 retryScope(test),
-                String.valueOf(details)));
+                String.valueOf(details));
     }
 
     /** Joins the names from the class down, as in {@code AliasTest.runs(Row).health}. */

@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param id JUnit's unique ID, which is the same when the test is retried
  * @param tests the number of tests that this outcome stands for; 0 for a container whose tests have their own outcomes
- * @param retryScope the class or {@code Class#method} to run again if this test fails
+ * @param retryScope the class or {@code Class#method} to run again if this test fails, or empty for no retry
  * @param details the stack trace of a failure, or the reason for a skip
  */
 public record TestOutcome(
@@ -50,6 +50,15 @@ public record TestOutcome(
         }
         String reason = "--no-skips doesn't allow this test to be skipped: " + details;
         return new TestOutcome(id, name, level, Status.FAILED, tests, seconds, "", reason);
+    }
+
+    TestOutcome withoutRetry() {
+        return new TestOutcome(id, name, level, status, tests, seconds, "", details);
+    }
+
+    /** Returns true for a failure that no other attempt can make up for. */
+    boolean isFinalFailure() {
+        return status == Status.FAILED && retryScope.isEmpty();
     }
 
     public String toLine() {

@@ -49,7 +49,14 @@ public final class TestReport {
         TestOutcome first = outcomesById.putIfAbsent(retry.id(), retry);
         print(retry);
 
-        if (first != null && first.status() == Status.FAILED && retry.status() == Status.PASSED) {
+        // A test also runs again if the failure of another one repeats their whole class.
+        if (first != null && first.isFinalFailure()) {
+            return;
+        }
+
+        if (retry.isFinalFailure()) {
+            outcomesById.put(retry.id(), retry);
+        } else if (first != null && first.status() == Status.FAILED && retry.status() == Status.PASSED) {
             outcomesById.put(retry.id(), retry);
             flaky.add(retry.name());
         } else if (first != null && first.status() == Status.PASSED && retry.status() == Status.FAILED) {

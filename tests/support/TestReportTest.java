@@ -63,6 +63,17 @@ class TestReportTest {
     }
 
     @Test
+    void aWrongVerdictInEitherAttemptFailsTheRun() {
+        report.add(outcome("a", Status.FAILED).withoutRetry());
+        report.add(outcome("b", Status.PASSED));
+
+        report.addRetry(outcome("a", Status.PASSED));
+        report.addRetry(outcome("b", Status.FAILED).withoutRetry());
+
+        assertTrue(summary().containsAll(List.of("FAILED a", "FAILED b")), output.toString(UTF_8));
+    }
+
+    @Test
     void aLaneThatEndsEarlyFailsTheRun() {
         readLane(outcome("a", Status.PASSED).toLine());
 

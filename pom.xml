@@ -15,6 +15,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <first.source.root>${project.basedir}</first.source.root>
+    <!-- These are the tags of tests/support/TestTier.java that keep a test out of the unit tests. -->
+    <excludedGroups>
+      apps,browser,docker,faults,kubernetes,lab,nightly,readme,records,releases,screen,shapes,shell,slow,soak,weekly,windows
+    </excludedGroups>
     <release.jar>${project.build.directory}/release/kraft-lab.jar</release.jar>
   </properties>
 
@@ -344,14 +348,9 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
-          <!-- These are the tags of tests/support/TestTier.java that keep a test out of the unit tests. -->
-          <excludedGroups>
-            apps,browser,docker,faults,kubernetes,lab,nightly,readme,records,releases,screen,shapes,shell,slow,soak,
-            weekly,windows
-          </excludedGroups>
           <!-- The tests start child JVMs with their own class path. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
-          <argLine>-XX:TieredStopAtLevel=1</argLine>
+          <argLine>-XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off</argLine>
           <environmentVariables>
             <DOCKER_HOST>unix:///no/engine/in/the/unit/tests</DOCKER_HOST>
             <KRAFT_LAB_LAUNCHER>./jbang</KRAFT_LAB_LAUNCHER>
@@ -466,6 +465,57 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- With "incremental compilation", Maven compiles everything after any change. Without it, Maven compiles only the
+         files that are newer than their classes. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+      <build>
+        <defaultGoal>test</defaultGoal>
+        <!-- These classes can be stale, so they must stay out of a release. -->
+        <directory>target/quick</directory>
+      </build>
+    </profile>
+
+    <!-- tests/mutate chooses the classes and their tests. -->
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.22.1</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <outputFormats>HTML,CSV</outputFormats>
+              <jvmArgs>
+                <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
+                <jvmArg>-XX:+UseSerialGC</jvmArg>
+                <jvmArg>-Xmx512m</jvmArg>
+                <jvmArg>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</jvmArg>
+                <!-- A mutant that chooses a wrong node must not find the developer's own cluster. -->
+                <jvmArg>-Duser.home=${project.build.directory}</jvmArg>
+              </jvmArgs>
+              <environmentVariables>
+                <DOCKER_HOST>unix:///no/engine/in/the/unit/tests</DOCKER_HOST>
+                <KRAFT_LAB_LAUNCHER>./jbang</KRAFT_LAB_LAUNCHER>
+              </environmentVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>

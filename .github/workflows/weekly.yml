@@ -17,3 +17,20 @@ jobs:
     with:
       runner: ${{ vars.WEEKLY_RUNNER || 'ubuntu-latest' }}
       arguments: --weekly ${{ !vars.WEEKLY_RUNNER && '--without=kubernetes' || '' }}
+
+  mutation:
+    name: Mutation tests of the code that decides
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: tests/mutate -Dthreads=2
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: mutation-reports
+          path: target/mutation

@@ -34,6 +34,7 @@ class LintTest {
                 "tests/engine",
                 "tests/image/run",
                 "tests/kubernetes",
+                "tests/mutate",
                 "examples/kubernetes/load-test.sh",
                 generated.toString());
     }

@@ -55,12 +55,7 @@ public final class ResultTexts {
 
     /** Returns the headings, followed by one row for each fault. */
     static List<List<String>> table(CrashResult result) {
-        Map<Kind, String> columns = new EnumMap<>(
-                switch (result.rules().compare()) {
-                    case IDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED");
-                    case RECORDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED", Kind.WRONG, "UNEXPECTED");
-                    case FINAL_VALUES -> Map.of(Kind.WRONG, "WRONG VALUES");
-                });
+        Map<Kind, String> columns = columns(result.rules().compare());
 
         List<List<String>> rows = new ArrayList<>();
         rows.add(row("FAULT", columns.values().stream(), "RECOVERY", NOTE_HEADING));
@@ -79,19 +74,36 @@ public final class ResultTexts {
                 .toList();
     }
 
+    private static Map<Kind, String> columns(Compare compare) {
+        return new EnumMap<>(
+                switch (compare) {
+                    case IDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED");
+                    case RECORDS -> Map.of(Kind.LOST, "LOST", Kind.DUPLICATED, "DUPLICATED", Kind.WRONG, "UNEXPECTED");
+                    case FINAL_VALUES -> Map.of(Kind.WRONG, "WRONG VALUES");
+                });
+    }
+
     /** Returns the last row of the table as a phrase, such as "lost 2, duplicated 0, recovery 5.2 s". */
     public static String describeLastRow(CrashResult result) {
-        List<List<String>> rows = table(result);
-        List<String> cells = rows.get(rows.size() - 1);
-        List<String> parts = new ArrayList<>();
-        for (int column = 1; column < cells.size(); column++) {
-            String cell = cells.get(column);
-            if (cell.matches("[\\d,.]+( s)?")) {
-                parts.add(rows.get(0).get(column).toLowerCase(Locale.ROOT) + " " + cell);
-            } else if (!cell.matches("-?")) {
-                parts.add(cell);
-            }
+        if (result.rows().isEmpty()) {
+            return "done";
         }
+        return describe(result.rows().get(result.rows().size() - 1), result.rules().compare());
+    }
+
+    static String describe(CrashResult.Row fault, Compare compare) {
+        List<String> parts = new ArrayList<>();
+        columns(compare).forEach((kind, heading) -> {
+            if (fault.counts().containsKey(kind)) {
+                parts.add(heading.toLowerCase(Locale.ROOT) + " " + Quantity.of(fault.counts().get(kind)));
+            }
+        });
+
+        boolean hasRecovered = fault.reason().isEmpty()
+                && fault.times().flatMap(CrashResult.Times::recoveryMs).isPresent();
+        parts.add(hasRecovered ? "recovery " + outcome(fault) : outcome(fault));
+        parts.add(fault.note());
+        parts.removeIf(String::isEmpty);
         return parts.isEmpty() ? "done" : String.join(", ", parts);
     }
 

@@ -76,10 +76,10 @@ public final class AppProbe {
             awaitStart();
             writtenBeforeInput.addAll(traffic.writtenTopics);
             feedEachTopic(messages);
+        } catch (AppSupervisor.StartFailure e) {
+            problem = Optional.of(fed > 0 ? "The application exited after it had got records." : e.getMessage());
         } catch (Cli.Exit e) {
-            boolean isAboutStart = e.getMessage().contains("failed to start");
-            problem = Optional.of(
-                    fed > 0 && isAboutStart ? "The application exited after it had got records." : e.getMessage());
+            problem = Optional.of(e.getMessage());
         }
         return describe(problem);
     }

@@ -125,7 +125,7 @@ final class AppSupervisor {
             String subject =
                     instance.number == 1 ? "The application" : "Instance " + instance.number + " of the application";
             String goal = setup.plan().isHttp() ? "opened its port" : "read any input";
-            throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it " + goal + ".");
+            throw new StartFailure(subject + " failed to start: it " + what + " before it " + goal + ".");
         }
 
         long handled = app.progress().handled();
@@ -136,6 +136,13 @@ final class AppSupervisor {
         Duration minTime = MIN_CRASH_LOOP_TIME.plus(timeouts.takeoverDelay());
         if (restartsWithoutProgress >= MAX_RESTARTS_WITHOUT_PROGRESS && idle.compareTo(minTime) > 0) {
             throw Stalled.record(app, Entry.StallKind.CRASH_LOOP, idle);
+        }
+    }
+
+    /** An instance stopped before it had ever been ready. */
+    static final class StartFailure extends Cli.Exit {
+        StartFailure(String message) {
+            super(Cli.INCOMPLETE, message);
         }
     }
 }

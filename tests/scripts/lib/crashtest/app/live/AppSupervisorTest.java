@@ -107,6 +107,14 @@ class AppSupervisorTest {
     }
 
     @Test
+    void anExitBeforeReadingAnyInputIsAStartFailure() throws Exception {
+        start(EXITING);
+        session.instance.traffic.isReady = false;
+
+        assertThrows(AppSupervisor.StartFailure.class, () -> superviseUntil(() -> entries.size() > 5));
+    }
+
+    @Test
     void repeatedExitsWithoutProgressAreACrashLoop() throws Exception {
         start(EXITING);
 

@@ -282,15 +282,15 @@ public final class DeliveryChecker extends LogCheck {
         long equal = forbidsDuplicates ? failOnDuplicates(contents) : contents.repeats();
         long notReached = findings.of(Anomaly.UNSEEN) + findings.of(Anomaly.EXPIRED);
         return new DeliveryVerdict(
-                outcome(findings.report(), findings.failed, notReached == 0),
+                outcome(findings.report(), findings.failed(), notReached == 0),
                 new DeliveryVerdict.Scope(
                         topic,
                         producers.stream().map(p -> p.ledger.producer()).toList(),
                         WitnessedClients.of(producers, contents, powerLoss)),
                 counts,
                 new DeliveryVerdict.LogCounts(read, other, unknown, overwritten, deleted, equal),
-                findings.lossTimesMs,
-                findings.byFault);
+                findings.lossTimesMs(),
+                findings.byFault());
     }
 
     /** Counts the repeats that a failure explains as duplicates, and returns the number of the other repeats. */

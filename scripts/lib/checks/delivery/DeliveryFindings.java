@@ -10,15 +10,14 @@ import scripts.lib.core.util.OffsetRanges;
 
 /** What a delivery check has found so far: of each partition, and of all. */
 final class DeliveryFindings {
-    final Map<FaultWindow, Long> byFault = new LinkedHashMap<>();
-    final Set<Anomaly> failed = EnumSet.noneOf(Anomaly.class);
-    final LongSummaryStatistics lossTimesMs = new LongSummaryStatistics();
-
     private final List<FaultWindow> faults;
     private final Findings<Anomaly> anomalies = new Findings<>(EnumSet.allOf(Anomaly.class));
+    private final Map<FaultWindow, Long> byFault = new LinkedHashMap<>();
     private final List<PartitionLog> partitions = new ArrayList<>();
+    private final Set<Anomaly> failed = EnumSet.noneOf(Anomaly.class);
     private int leaderEpoch;
     private long time;
+    private final LongSummaryStatistics lossTimesMs = new LongSummaryStatistics();
 
     /** What is known of a partition's log. */
     static final class PartitionLog {
@@ -121,8 +120,20 @@ final class DeliveryFindings {
         }
     }
 
+    Set<Anomaly> failed() {
+        return failed;
+    }
+
     long of(Anomaly anomaly) {
         return anomalies.of(anomaly);
+    }
+
+    LongSummaryStatistics lossTimesMs() {
+        return lossTimesMs;
+    }
+
+    Map<FaultWindow, Long> byFault() {
+        return byFault;
     }
 
     /** Returns what was found, with a report of each partition. */

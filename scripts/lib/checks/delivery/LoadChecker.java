@@ -34,7 +34,7 @@ public final class LoadChecker extends LogCheck {
     private long unresolved;
     private long untilMs;
     /** Empty: it may not be asked. */
-    Optional<Boolean> compacted = Optional.of(false);
+    private Optional<Boolean> compacted = Optional.of(false);
 
     private long gaps;
     private String firstGap;
@@ -133,7 +133,11 @@ public final class LoadChecker extends LogCheck {
 
     @Override
     public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) throws Exception {
-        compacted = new TopicQuery(admin, topic).isCompacted();
+        compacted(new TopicQuery(admin, topic).isCompacted());
+    }
+
+    void compacted(Optional<Boolean> compacted) {
+        this.compacted = compacted;
     }
 
     // ---- What is read ----

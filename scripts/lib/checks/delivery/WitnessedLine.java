@@ -107,7 +107,11 @@ record WitnessedLine(
                 continue;
             }
 
-            witnessed.markUnacknowledged(partition, seq, hasFailed);
+            if (hasFailed) {
+                witnessed.markRejected(seq, partition);
+            } else {
+                witnessed.markIndeterminate(seq, partition);
+            }
             if (hasFailed) {
                 ledger.failed(seq, NO_ATTEMPT);
             } else {

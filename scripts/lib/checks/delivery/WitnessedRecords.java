@@ -90,11 +90,14 @@ final class WitnessedRecords {
         return Math.max(0, commitsAtExit - before);
     }
 
-    /** Records that an attempt to write the record was rejected or had an unknown outcome. Call {@link #add} first. */
-    void markUnacknowledged(int partition, int seq, boolean wasRejected) {
-        Map<Long, Set<Integer>> index = wasRejected ? rejected : indeterminate;
-        index.computeIfAbsent(lookupKey(partition, checksumsBySeq[seq]), key -> new LinkedHashSet<>())
-                .add(seq);
+    /** Records that a broker rejected the record. Call {@link #add} first. */
+    void markRejected(int seq, int partition) {
+        addCandidate(rejected, seq, partition);
+    }
+
+    /** Records that an attempt to write the record had an unknown outcome. Call {@link #add} first. */
+    void markIndeterminate(int seq, int partition) {
+        addCandidate(indeterminate, seq, partition);
     }
 
     /** Records that a client deleted the partition's records before the offset. */
@@ -146,6 +149,11 @@ final class WitnessedRecords {
         Set<Integer> candidates = candidates(partition, checksumsBySeq[seq], wasRejected);
         candidates.remove(seq);
         candidates.add(seq);
+    }
+
+    private void addCandidate(Map<Long, Set<Integer>> index, int seq, int partition) {
+        index.computeIfAbsent(lookupKey(partition, checksumsBySeq[seq]), key -> new LinkedHashSet<>())
+                .add(seq);
     }
 
     private Set<Integer> candidates(int partition, long checksum, boolean wasRejected) {

@@ -30,7 +30,7 @@ public final class ProcessingChecker extends LogCheck {
     /** Partitions of which the log is proved to end where it was read to. */
     private final Set<Integer> ended = new HashSet<>();
     /** The epochs of the records before the committed offsets, where they are known. */
-    Map<TopicPartition, Integer> committedEpochs = Map.of();
+    private Map<TopicPartition, Integer> committedEpochs = Map.of();
     /** The group's offsets when the ledger had been read: it may still work. */
     private Map<TopicPartition, Long> committedLater;
 
@@ -85,7 +85,7 @@ public final class ProcessingChecker extends LogCheck {
         }
         ProcessingChecker checker = new ProcessingChecker(ledger, committed, output);
         checker.topicId = topic.id();
-        checker.committedEpochs = epochs;
+        checker.committedIn(epochs);
         if (output == null || !output.interrupted) {
             try (Admin admin = common.admin()) {
                 boolean compacted =
@@ -115,6 +115,11 @@ public final class ProcessingChecker extends LogCheck {
             }
         });
         return epochs;
+    }
+
+    /** Takes the epochs of the records before the committed offsets. */
+    void committedIn(Map<TopicPartition, Integer> epochs) {
+        committedEpochs = epochs;
     }
 
     /** Takes the group's offsets as they were after the ledger was read, and whether the topic may be compacted. */

@@ -86,7 +86,8 @@ final class DestinationCheck implements HistoryCheck {
     /** A dead-letter topic that is used only during a fault probably gets valid records. */
     private static List<Finding> findDiversions(History history, String destination, long[] counts) {
         // A record that needn't arrive may belong there.
-        history.exemptions.unchecked.stream()
+        history.exemptions
+                .uncheckedInputs()
                 .map(input -> history.periodOfInput(input).number)
                 .forEach(period -> counts[period] = Math.max(0, counts[period] - 1));
         long duringFaults = LongStream.of(counts).sum();

@@ -99,19 +99,19 @@ final class IdCheck {
     private Optional<Excuse> excuseOf(int index) {
         if (index >= history.drainedInputs()) {
             return Optional.of(Excuse.UNFINISHED);
-        } else if (exemptions.unchecked.get(index)) {
+        } else if (exemptions.isUnchecked(index)) {
             return Optional.of(Excuse.BAD);
         } else if (!history.inputs.isAcknowledged(index)) {
             return Optional.of(Excuse.UNACKNOWLEDGED);
         }
-        return exemptions.mayBeLost.get(index) && copies.copies(index) == 0
+        return exemptions.mayBeLost(index) && copies.copies(index) == 0
                 ? Optional.of(Excuse.SKIPPED)
                 : Optional.empty();
     }
 
     /** The period of this record never ended, but its output had already appeared. */
     private boolean hasArrivedUnchecked(int index) {
-        return history.inputs.isAcknowledged(index) && !exemptions.unchecked.get(index) && copies.copies(index) > 0;
+        return history.inputs.isAcknowledged(index) && !exemptions.isUnchecked(index) && copies.copies(index) > 0;
     }
 
     /** Then the output isn't late, but its IDs are in another place. */
@@ -151,7 +151,7 @@ final class IdCheck {
     }
 
     private void addDuplicates(int index) {
-        if (exemptions.unchecked.get(index)) {
+        if (exemptions.isUnchecked(index)) {
             return;
         }
 
@@ -193,7 +193,7 @@ final class IdCheck {
 
     private void report() {
         String expected = Quantity.of(differences.expected);
-        String valid = exemptions.unchecked.isEmpty() ? "" : " valid";
+        String valid = exemptions.hasUnchecked() ? " valid" : "";
         int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);

@@ -76,7 +76,7 @@ public final class OrderCheck {
     private void add(String name, int index, int period) {
         // A request that wasn't accepted may take effect at any later time.
         boolean isUnordered = history.hasHttpInput() && !history.inputs.isAcknowledged(index);
-        if (!history.inputs.has(index) || history.exemptions.unchecked.get(index) || isUnordered) {
+        if (!history.inputs.has(index) || history.exemptions.isUnchecked(index) || isUnordered) {
             return;
         }
 

@@ -99,12 +99,13 @@ public final class ReferenceCheck implements HistoryCheck {
     }
 
     private static Set<Integer> allowedDeadLetters(History history) {
-        if (history.exemptions.mayBeDeadLetter.isEmpty()) {
+        if (history.exemptions.possibleDeadLetters().findAny().isEmpty()) {
             return Set.of();
         }
 
         IdCopies copies = new IdCopies(history);
-        return history.exemptions.mayBeDeadLetter.stream()
+        return history.exemptions
+                .possibleDeadLetters()
                 .filter(copies::isDeadLettered)
                 .boxed()
                 .collect(Collectors.toSet());

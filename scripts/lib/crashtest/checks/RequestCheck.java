@@ -45,7 +45,7 @@ public final class RequestCheck implements HistoryCheck {
 
         IdCopies copies = new IdCopies(history);
         int[] valid = IntStream.range(0, history.drainedInputs())
-                .filter(index -> inputs.has(index) && !history.exemptions.unchecked.get(index))
+                .filter(index -> inputs.has(index) && !history.exemptions.isUnchecked(index))
                 .toArray();
         int[] rejected = IntStream.of(valid).filter(inputs::isRejected).toArray();
         int[] unanswered = IntStream.of(valid)
@@ -111,7 +111,7 @@ public final class RequestCheck implements HistoryCheck {
                 countsByPeriod.keySet()));
         findings.add(new Finding.Field("partial", partial.length));
         IntStream.of(partial)
-                .filter(index -> !history.exemptions.hasOwnStory.get(index))
+                .filter(index -> !history.exemptions.hasOwnStory(index))
                 .limit(1)
                 .forEach(index -> findings.add(new RowStories(history, copies)
                         .ofLoss(history.periodOfInput(index), index, MissingRecords.Kind.PARTIAL)));

@@ -49,7 +49,7 @@ record RowStories(History history, IdCopies copies) {
         return inputs.length > 0
                 && IntStream.of(inputs)
                         .noneMatch(index ->
-                                history.exemptions.hasOwnStory.get(index) && history.periodOfInput(index) == period);
+                                history.exemptions.hasOwnStory(index) && history.periodOfInput(index) == period);
     }
 
     Finding ofLoss(Period period, int index, MissingRecords.Kind kind) {

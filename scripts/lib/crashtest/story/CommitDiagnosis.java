@@ -72,7 +72,7 @@ final class CommitDiagnosis {
                     .anyMatch(call -> call.mayWrite()
                             && trace.before(TraceEvent::commitsRecord).countEffects(call) > 0);
         }
-        boolean hasOtherServers = history.exemptions.mayHandOver
+        boolean hasOtherServers = history.exemptions.mayHandOver()
                 || history.all(Entry.Connections.class).stream()
                         .anyMatch(seen -> !seen.others().isEmpty());
         return hasPoller() || (hasOtherServers && !history.header.outputs().isEmpty());

@@ -40,7 +40,7 @@ final class TrafficDiagnosis {
 
         // A dependency's error, or a bad record in the batch, could also have made the application skip the record.
         Period period = history.periodOfInput(trace.input());
-        Optional<String> skip = Optional.ofNullable(history.exemptions.skipsByPeriod.get(period.number));
+        Optional<String> skip = history.exemptions.explanationOfSkips(period.number);
         boolean isOnlyCrash = skip.isEmpty()
                 && !history.hasHttpInput()
                 && trace.has(Restart.class)

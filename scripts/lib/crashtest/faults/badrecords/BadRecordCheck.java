@@ -71,7 +71,7 @@ final class BadRecordCheck {
     private void add(int index, String destination, int period) {
         if (index == Entry.NO_INPUT) {
             unidentifiedByPeriod.put(period, destination);
-        } else if (history.exemptions.unchecked.get(index) || history.exemptions.allowedCopies(index) > 1) {
+        } else if (history.exemptions.isUnchecked(index) || history.exemptions.allowedCopies(index) > 1) {
             destinationsByInput
                     .computeIfAbsent(index, unused -> new ArrayList<>())
                     .add(destination);

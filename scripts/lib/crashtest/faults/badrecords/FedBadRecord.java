@@ -14,9 +14,8 @@ import scripts.lib.crashtest.history.Op;
 public record FedBadRecord(int input, Optional<Integer> copyOf) implements Entry {
     @Override
     public void exempt(Exemptions exemptions, int period) {
-        exemptions.unchecked.set(input);
-        copyOf.ifPresent(exemptions.fedTwice::set);
-        exemptions.skipsByPeriod.put(
-                period, "although only one record was bad. Handle each record of a batch on its own.");
+        exemptions.leaveUnchecked(input);
+        copyOf.ifPresent(exemptions::allowSecondCopy);
+        exemptions.explainSkips(period, "although only one record was bad. Handle each record of a batch on its own.");
     }
 }

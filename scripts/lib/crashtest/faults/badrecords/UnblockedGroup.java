@@ -10,6 +10,6 @@ import scripts.lib.crashtest.history.Op;
 public record UnblockedGroup(int input, List<Integer> skipped) implements Entry {
     @Override
     public void exempt(Exemptions exemptions, int period) {
-        skipped.forEach(exemptions.mayBeLost::set);
+        skipped.forEach(exemptions::allowLoss);
     }
 }

@@ -9,6 +9,6 @@ import scripts.lib.crashtest.history.Op;
 public record DependencyUse(String name, String address, boolean used) implements Entry {
     @Override
     public void exempt(Exemptions exemptions, int period) {
-        exemptions.mayHandOver = true;
+        exemptions.allowHandover();
     }
 }

@@ -16,9 +16,9 @@ import scripts.lib.crashtest.history.Op;
 public record TestedCell(int number, CallFault fault, Optional<Integer> input, Optional<String> gap) implements Entry {
     @Override
     public void exempt(Exemptions exemptions, int period) {
-        input.ifPresent(exemptions.hasOwnStory::set);
+        input.ifPresent(exemptions::tellOwnStory);
 
         // Even a call that is only held can fail, because the application's own timeout expires.
-        input.ifPresent(exemptions.mayBeDeadLetter::set);
+        input.ifPresent(exemptions::allowDeadLetter);
     }
 }

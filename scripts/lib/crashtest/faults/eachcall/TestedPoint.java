@@ -13,7 +13,7 @@ import scripts.lib.crashtest.history.Op;
 public record TestedPoint(String target, String call, int input, boolean reached) implements Entry {
     @Override
     public void exempt(Exemptions exemptions, int period) {
-        exemptions.hasOwnStory.set(input);
-        exemptions.mayBeDeadLetter.set(input);
+        exemptions.tellOwnStory(input);
+        exemptions.allowDeadLetter(input);
     }
 }

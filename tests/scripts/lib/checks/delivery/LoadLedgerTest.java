@@ -242,7 +242,7 @@ class LoadLedgerTest {
     @Test
     void inACompactedTopicWhatIsGoneProvesNothing() {
         LoadChecker ranges = ranges(0, 4);
-        ranges.compacted = Optional.of(true);
+        ranges.compacted(Optional.of(true));
         log(ranges, 5, 0, 4);
         expect(ranges, "incomplete", 5, 2);
         assertEquals(3, ranges.verdict().counts().gaps());
@@ -256,7 +256,7 @@ class LoadLedgerTest {
     @Test
     void compactionMovesNeitherTheStartNorTheEndOfALog() {
         LoadChecker ranges = ranges(0, 9);
-        ranges.compacted = Optional.of(true);
+        ranges.compacted(Optional.of(true));
         ranges.expired(0, 0, 1);
         ranges.reached(0, 1);
         ranges.record(0, 3, 500);

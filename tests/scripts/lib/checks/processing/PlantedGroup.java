@@ -181,7 +181,7 @@ final class PlantedGroup {
         }
         TopicPartition partition = new TopicPartition("t", 0);
         ProcessingChecker checker = new ProcessingChecker(ledger, Map.of(partition, committed), output);
-        checker.committedEpochs = committedEpoch;
+        checker.committedIn(committedEpoch);
         checker.begins(null, Map.of(partition, logStart), Map.of(partition, (long) logEnd));
         checker.expired(0, 0, logStart);
         checker.expired(0, 0, Math.max(expiresTo, logStart));

@@ -173,7 +173,7 @@ class ProcessingModelTest {
         TopicPartition partition = new TopicPartition("t", 0);
         var checker = new ProcessingChecker(ledger, Map.of(partition, (long) group.committed.offset()), outputLog);
         if (group.committed.epoch() != Position.NO_EPOCH) {
-            checker.committedEpochs = Map.of(partition, group.committed.epoch());
+            checker.committedIn(Map.of(partition, group.committed.epoch()));
         }
 
         checker.begins(null, Map.of(partition, 0L), Map.of());

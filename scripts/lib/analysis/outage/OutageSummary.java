@@ -10,10 +10,18 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 
 /** Formats outages for a terminal. The bars come first, followed by the phases and remarks for each fault. */
-public record OutageSummary(OutageFindings findings, int width) {
+public final class OutageSummary {
     private static final Messages MESSAGES = Outage.ENGLISH;
     private static final double MS_PER_SECOND = 1e3;
     private static final String INDENT = "  ";
+
+    private final OutageFindings findings;
+    private final int width;
+
+    public OutageSummary(OutageFindings findings, int width) {
+        this.findings = findings;
+        this.width = width;
+    }
 
     public String text() {
         OutageChart chart = new OutageChart(MESSAGES, width, writeBars(), consumerBars());

@@ -10,11 +10,21 @@ import scripts.lib.analysis.report.Incident.Phase;
 import scripts.lib.analysis.report.Incident.Wait;
 
 /** Builds the incidents for killed and paused consumers, each with the longest processing stall that followed. */
-record ConsumerIncidents(RunModel run, RunProgress progress, ReportTranslator translator) {
+final class ConsumerIncidents {
     /** Events that are at most this far apart are treated as simultaneous. */
     private static final long SIMULTANEOUS_US = 1_000_000;
 
     private static final long NO_NEXT_FAULT = Long.MAX_VALUE;
+
+    private final RunModel run;
+    private final RunProgress progress;
+    private final ReportTranslator translator;
+
+    ConsumerIncidents(RunModel run, RunProgress progress, ReportTranslator translator) {
+        this.run = run;
+        this.progress = progress;
+        this.translator = translator;
+    }
 
     /** Returns one incident for each batch of simultaneous faults, numbered consecutively from {@code firstNumber}. */
     List<Incident> build(int firstNumber) {

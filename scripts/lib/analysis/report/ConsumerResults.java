@@ -20,13 +20,21 @@ import scripts.lib.core.events.Event;
  * Describes the verdicts on consumer groups in sentences. Verdicts from the witness proxy are worded differently from
  * processing verdicts, because the proxy sees only that a record was delivered, not that it was processed.
  */
-record ConsumerResults(Verdicts verdicts, ReportTranslator translator) {
+final class ConsumerResults {
     /** These anomalies are expected if the cluster loses records that a group has already processed. */
     private static final Set<Findings.Kind> SIDE_EFFECTS_OF_LOSS = Set.of(
             ProcessingAnomaly.BACKWARDS,
             ProcessingAnomaly.PHANTOM,
             ProcessingAnomaly.OUT_OF_ORDER,
             ProcessingAnomaly.LOST_SINCE);
+
+    private final Verdicts verdicts;
+    private final ReportTranslator translator;
+
+    ConsumerResults(Verdicts verdicts, ReportTranslator translator) {
+        this.verdicts = verdicts;
+        this.translator = translator;
+    }
 
     /**
      * Returns a sentence for each type of check that failed.

@@ -10,9 +10,17 @@ import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /** Describes a run's faults: the cluster's state after each one, their total number, and whether nodes recovered. */
-record FaultSummary(RunModel run, ReportTranslator translator) {
+final class FaultSummary {
     /** Faults that follow within this time count toward the state after the first fault. */
     private static final long SIMULTANEOUS_US = 1_000_000;
+
+    private final RunModel run;
+    private final ReportTranslator translator;
+
+    FaultSummary(RunModel run, ReportTranslator translator) {
+        this.run = run;
+        this.translator = translator;
+    }
 
     /**
      * Describes the cluster's state during a fault's longest stall, for example "when 1 of 3 nodes was down". If other

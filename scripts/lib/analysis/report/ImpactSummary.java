@@ -5,8 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Summarizes how long a run's faults stalled producers and consumers, in one sentence for each. */
-record ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
+final class ImpactSummary {
     private static final double MIN_STALL_SECONDS = 1;
+
+    private final List<Incident> incidents;
+    private final ReportTranslator translator;
+
+    ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
+        this.incidents = incidents;
+        this.translator = translator;
+    }
 
     /** Returns an empty list if the run had no faults, or if their impact is unknown. */
     List<String> sentences() {

@@ -8,8 +8,16 @@ import java.util.Map;
  * Renders the summary at the top of the report. Each run gets a headline, a placeholder for the overview chart, its
  * status lines, its settings, and the bars of its incidents. Several runs appear side by side below a comparison.
  */
-record ReportHeader(List<RunSummary> runs, ReportTranslator translator) {
+final class ReportHeader {
     private static final String SEPARATOR = " \u00b7 ";
+
+    private final List<RunSummary> runs;
+    private final ReportTranslator translator;
+
+    ReportHeader(List<RunSummary> runs, ReportTranslator translator) {
+        this.runs = runs;
+        this.translator = translator;
+    }
 
     String html() {
         List<Html> sections = new ArrayList<>();

@@ -5,7 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** Describes the results of a scenario's expectations, and the absence of a known failure. */
-record ScenarioResults(RunModel run, ReportTranslator translator) {
+final class ScenarioResults {
+    private final RunModel run;
+    private final ReportTranslator translator;
+
+    ScenarioResults(RunModel run, ReportTranslator translator) {
+        this.run = run;
+        this.translator = translator;
+    }
+
     /** Returns a line for each expectation, starting with the unmet ones. */
     List<StatusLine> statusLines() {
         return run.expectations.entrySet().stream()

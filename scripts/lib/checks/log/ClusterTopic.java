@@ -11,12 +11,23 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 
 /** Reads a topic from a running cluster. */
-record ClusterTopic(Cli.Common common, Admin admin, TopicQuery query, LogEnds logEnds) implements TopicSource {
+final class ClusterTopic implements TopicSource {
+    private final Cli.Common common;
+    private final Admin admin;
+    private final TopicQuery query;
+    private final LogEnds logEnds;
+
     /** @param expectedId the ID that the topic had when it was written, or null if it is unknown */
-    static ClusterTopic of(Cli.Common common, Admin admin, String name, String expectedId) {
-        TopicQuery query = new TopicQuery(admin, name, expectedId);
-        LogEnds logEnds = new LogEnds(admin, query, common.clients());
-        return new ClusterTopic(common, admin, query, logEnds);
+    ClusterTopic(Cli.Common common, Admin admin, String name, String expectedId) {
+        this.common = common;
+        this.admin = admin;
+        this.query = new TopicQuery(admin, name, expectedId);
+        this.logEnds = new LogEnds(admin, query, common.clients());
+    }
+
+    @Override
+    public Admin admin() {
+        return admin;
     }
 
     @Override

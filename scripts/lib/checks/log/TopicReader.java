@@ -21,7 +21,7 @@ public final class TopicReader {
     public static void read(Cli.Common common, LogCheck log) throws Exception {
         log.screen = Terminal.on(common.err);
         try (Admin admin = common.admin()) {
-            read(ClusterTopic.of(common, admin, log.topic, log.topicId), log);
+            read(new ClusterTopic(common, admin, log.topic, log.topicId), log);
         } catch (InterruptedException | InterruptException e) {
             Thread.interrupted();
             log.interrupt();

@@ -10,17 +10,23 @@ import scripts.lib.core.cli.Cli;
 
 /** What 'cluster' does. */
 public enum ClusterAction {
-    UP,
-    DOWN,
-    DELETE,
-    STATUS,
-    LOGS,
-    DOWNLOAD,
-    ADD_CONTROLLER,
-    REMOVE_CONTROLLER,
-    REPLACE_CONTROLLER,
-    UPGRADE,
-    UPGRADE_FEATURES;
+    UP(false),
+    DOWN(false),
+    DELETE(false),
+    STATUS(false),
+    LOGS(true),
+    DOWNLOAD(false),
+    ADD_CONTROLLER(false),
+    REMOVE_CONTROLLER(true),
+    REPLACE_CONTROLLER(true),
+    UPGRADE(true),
+    UPGRADE_FEATURES(false);
+
+    private final boolean takesNode;
+
+    ClusterAction(boolean takesNode) {
+        this.takesNode = takesNode;
+    }
 
     @Override
     public String toString() {
@@ -29,10 +35,12 @@ public enum ClusterAction {
 
     /** Refuses a node where the action takes none. */
     public void requireArguments(String node) {
-        boolean takesNode = this == LOGS || this == REMOVE_CONTROLLER || this == REPLACE_CONTROLLER || this == UPGRADE;
-        Cli.require(
-                node == null || takesNode,
-                "'cluster " + this + "' doesn't take a node name. Remove the argument '" + Cli.printable(node) + "'.");
+        if (node != null && !takesNode) {
+            throw new Cli.Exit(
+                    2,
+                    "'cluster " + this + "' doesn't take a node name. Remove the argument '" + Cli.printable(node)
+                            + "'.");
+        }
     }
 
     /** Returns the action of a name as it is typed. */

@@ -12,9 +12,17 @@ import scripts.lib.core.cli.Endpoint;
  * Checks the controller addresses in a broker's configuration. This is the fallback for a lost dynamic quorum whose
  * controllers require authentication, because no node reports the voters in that case.
  */
-record ConfiguredControllers(Admin admin, HealthConnection connection) {
+final class ConfiguredControllers {
     private static final String BOOTSTRAP_SERVERS_CONFIG = "controller.quorum.bootstrap.servers";
     private static final int ATTEMPTS = 2;
+
+    private final Admin admin;
+    private final HealthConnection connection;
+
+    ConfiguredControllers(Admin admin, HealthConnection connection) {
+        this.admin = admin;
+        this.connection = connection;
+    }
 
     /** Describes the lost quorum and its unresponsive controllers. The result is empty if no addresses are known. */
     Optional<String> describeLoss() throws InterruptedException {

@@ -10,8 +10,16 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TextTable;
 
 /** Formats the grades for a pipe: a table with one row per run, followed by the problems and the wrong answers. */
-public record GradeTable(Grades grades, Messages messages) {
+public final class GradeTable {
     private static final String EMPTY_CELL = "-";
+
+    private final Grades grades;
+    private final Messages messages;
+
+    public GradeTable(Grades grades, Messages messages) {
+        this.grades = grades;
+        this.messages = messages;
+    }
 
     public String format() {
         String details = grades.entries.stream()

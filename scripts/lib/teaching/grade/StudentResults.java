@@ -14,12 +14,20 @@ import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 
 /** Summarizes each student's submission in one line, for the terminal, the HTML report and the gradebook. */
-public record StudentResults(Grades grades, Messages messages) {
+public final class StudentResults {
     private static final String EMPTY_CELL = "-";
     private static final String PART_SEPARATOR = "; ";
 
     /** These remarks show that a run's numbers were changed. */
     private static final Set<String> FIGURE_REMARKS = Set.of("counts", "lost", "read", "sum", "ledger-count", "ack");
+
+    private final Grades grades;
+    private final Messages messages;
+
+    public StudentResults(Grades grades, Messages messages) {
+        this.grades = grades;
+        this.messages = messages;
+    }
 
     /** Returns the summary and the table, wrapped to the width of the terminal. */
     public String format(int width) {

@@ -108,15 +108,15 @@ class HealthTest {
     @Test
     @Order(1)
     void reportsHealthyClusterOnlyWithFullPermissions() throws Exception {
-        assertEquals(1, awaitDocumentedOutput("nothing", "client").out().lines().count());
-        awaitDocumentedOutput("permissions", "consumer");
+        assertEquals(1, awaitDocumentedOutput("None", "client").out().lines().count());
+        awaitDocumentedOutput("The user lacks permissions", "consumer");
     }
 
     @Test
     @Order(2)
     void reportsDeadAndPausedVoters() throws Exception {
         kill("13");
-        awaitDocumentedOutput("a voter", "client");
+        awaitDocumentedOutput("A voter is down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=12")).code());
@@ -127,7 +127,7 @@ class HealthTest {
         restore("13");
 
         kill("13", "--mode=pause");
-        awaitDocumentedOutput("a frozen voter", "client");
+        awaitDocumentedOutput("A voter is paused", "client");
         restore("13");
     }
 
@@ -135,17 +135,17 @@ class HealthTest {
     @Order(3)
     void reportsDeadBrokersAndUnsafeRestart() throws Exception {
         kill("2", "--mode=stop");
-        String output = awaitDocumentedOutput("a broker", "client").out();
+        String output = awaitDocumentedOutput("One broker is down", "client").out();
         assertTrue(output.contains("start node 2") && output.endsWith("\n1 partition is healthy.\n"), output);
 
-        awaitDocumentedOutput("a rolling restart", "client", "--restart=1");
+        awaitDocumentedOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
 
         TestCluster.Run run = TestCluster.run(Health::run, asUser("client", "--json"));
         Map<String, Object> event = run.events().get(0);
         assertEquals(6, ((List<?>) event.get("partitionFaults")).size(), run.toString());
 
         kill("1");
-        awaitDocumentedOutput("two brokers", "client");
+        awaitDocumentedOutput("Two brokers are down", "client");
     }
 
     /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
@@ -154,10 +154,10 @@ class HealthTest {
     void reportsOfflineLogDirectory() throws Exception {
         Path disk = addLogDir();
         restore("1", "2");
-        awaitDocumentedOutput("nothing", "client");
+        awaitDocumentedOutput("None", "client");
 
         Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
-        String output = awaitDocumentedOutput("a disk of several", "client").out();
+        String output = awaitDocumentedOutput("One of a broker's disks has failed", "client").out();
         assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
 
         kill("2", "--mode=stop");
@@ -194,7 +194,7 @@ class HealthTest {
     void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {
         editBroker2Config("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
         restore("2", "--no-wait");
-        awaitDocumentedOutput("`advertised.listeners`", "client");
+        awaitDocumentedOutput("`advertised.listeners` is wrong", "client");
 
         kill("2", "--mode=stop");
         editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + cluster.clientPort(2));
@@ -205,18 +205,18 @@ class HealthTest {
     @Order(6)
     void reportsLeaderlessPartitionAsMostSevere() throws Exception {
         kill("3");
-        String output = awaitDocumentedOutput("the only replica", "client").out();
+        String output = awaitDocumentedOutput("A partition's only replica is down", "client").out();
         assertTrue(output.contains("\naudit   0 "), output);
 
         restore("3");
-        awaitDocumentedOutput("nothing", "client");
+        awaitDocumentedOutput("None", "client");
     }
 
     @Test
     @Order(7)
     void namesControllersToStartWhenQuorumIsLost() throws Exception {
         kill("12", "13");
-        awaitDocumentedOutput("two of three voters", "client");
+        awaitDocumentedOutput("Two of three voters are down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=1")).code());

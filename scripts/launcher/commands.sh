@@ -57,7 +57,7 @@ print_first_steps() {
   printf '%s\n' \
     'kraft-lab breaks a real Kafka cluster and shows you what happens.' \
     '' \
-    'Start here. This runs the whole lab in about a minute:' \
+    'Start here. This runs the whole lab with a small load:' \
     '  ./jbang lab --timeouts fast --records 100000' \
     '' \
     'Or do the lab step by step, following docs/guides/tutorial.md:' \

@@ -37,8 +37,7 @@ public final class JUnitReport {
     @Option(
             names = "--junit",
             paramLabel = "FILE",
-            description = "Write the verdict to this file as JUnit XML, which CI servers can display. Each check"
-                    + " becomes one test case.")
+            description = "Write the verdict to this file as JUnit XML, which CI servers can display.")
     Path file;
 
     @Spec(Spec.Target.MIXEE)

@@ -129,7 +129,11 @@ public final class CrashTestOptions {
     public String scenario;
 
     @HelpLayout.Group("Input options")
-    @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Feed this many records per second, even if the application falls behind (default: up to"
+                    + " 200, adapted to its speed).")
     public double rate = InputPacing.DEFAULT_RATE;
 
     @HelpLayout.Group("Options for checking the output")

@@ -157,7 +157,7 @@ class HealthTest {
         awaitDocumentedOutput("None", "client");
 
         Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
-        String output = awaitDocumentedOutput("One of a broker's disks has failed", "client").out();
+        String output = awaitDocumentedOutput("A broker has lost one of its disks", "client").out();
         assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
 
         kill("2", "--mode=stop");

@@ -1,0 +1,75 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import scripts.lib.core.cli.Cli;
+import support.PlantedBrokers;
+import support.PlantedBrokers.Kind;
+import support.TestCluster;
+
+/** Tests how a wait of watch-isr ends. */
+@Timeout(120)
+class IsrWaitTest {
+    private static WatchIsr.Watcher watcher(WatchIsr.Clients clients) {
+        return new WatchIsr.Watcher(() -> clients, new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(20), true));
+    }
+
+    @Test
+    void aHealthyBrokerWithoutTheClientsListenerIsInSync() throws Exception {
+        try (var brokers = new PlantedBrokers(Kind.PART_LISTENER, 0)) {
+            var now = watcher(brokers.clients(WatchIsr.Clients::new)).snapshot();
+
+            assertEquals(List.of(1, 2, 3), now.brokers());
+            assertTrue(WatchIsr.Until.IN_SYNC.test(now), now.toString());
+        }
+    }
+
+    @Test
+    void failsIfTheStateIsNotReachedInTime() throws Exception {
+        try (var brokers = new PlantedBrokers(Kind.KAFKA_4, 0)) {
+            brokers.isr = List.of(1, 2);
+            var watcher = watcher(brokers.clients(WatchIsr.Clients::new));
+
+            // On a busy machine, a short timeout can expire before the first response.
+            WatchIsr.Exit failure;
+            long timeoutMs = 200;
+            do {
+                Duration timeout = Duration.ofMillis(timeoutMs);
+                failure = assertThrows(
+                        WatchIsr.Exit.class,
+                        () -> watcher.await(WatchIsr.Until.IN_SYNC, timeout, new WatchIsr.Listener() {}));
+                timeoutMs *= 2;
+            } while (failure.code == Cli.UNREACHABLE && timeoutMs < 30_000);
+
+            assertEquals(Cli.MISSED, failure.code);
+            assertTrue(failure.getMessage().contains("didn't reach the state in-sync"), failure.getMessage());
+        }
+    }
+
+    @Test
+    void closesItsAdminClients() throws Exception {
+        try (var brokers = new PlantedBrokers(Kind.KAFKA_4, 0)) {
+            String clientId = UUID.randomUUID().toString();
+            var clients = brokers.clients(WatchIsr.Clients::new);
+            clients.properties().put("client.id", clientId);
+
+            watcher(clients).await(now -> hasOpenClient(clientId), TestCluster.PATIENCE, new WatchIsr.Listener() {});
+
+            TestCluster.await("the clients to close", () -> !hasOpenClient(clientId));
+        }
+    }
+
+    /** An admin client has a thread that is named after it, and that runs until the client is closed. */
+    private static boolean hasOpenClient(String clientId) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().contains(clientId));
+    }
+}

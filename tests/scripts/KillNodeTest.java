@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
+import support.PlantedBrokers;
 import support.Terminal;
 import support.TestCluster;
 
@@ -310,7 +311,52 @@ class KillNodeTest {
                 command);
     }
 
-    /** A script that ignores interrupts, with the given patience. */
+    @Test
+    void ctrlCUndoesATemporaryFaultBeforeKillNodeExits() throws Exception {
+        try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            String kill = "--kill-command=touch '" + temp + "/killed-{id}'";
+            String start = "--start-command=touch '" + temp + "/started-{id}'";
+            var child = TestCluster.child(KillNode.class, "3", "--for=1h", "--force", kill, start, "-b", brokers.address());
+            try {
+                TestCluster.await("the fault", () -> Files.exists(temp.resolve("killed-3")));
+                assertFalse(Files.exists(temp.resolve("started-3")));
+
+                assertEquals(Cli.INTERRUPTED, child.interrupt());
+                assertTrue(Files.exists(temp.resolve("started-3")), child.text());
+                assertTrue(child.text().contains("Restored node 3"), child.text());
+            } finally {
+                child.process().destroyForcibly();
+            }
+        }
+    }
+
+    /** Runs in place of kill-node's work, and ignores interrupts. */
+    static class StubbornKillNode extends KillNode {
+        @Override
+        public Integer call() {
+            return new Stubborn().call();
+        }
+
+        public static void main(String... args) {
+            KillNode.Runner runner = new StubbornKillNode().runner();
+            runner.limitCleanupTo(() -> Duration.ofMillis(300));
+            runner.run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), args);
+        }
+    }
+
+    @Test
+    void killNodeExitsAfterCtrlCEvenIfItsCleanupHangs() throws Exception {
+        TestCluster.Child child = TestCluster.child(StubbornKillNode.class, "3");
+        try {
+            TestCluster.await("it runs", () -> lines(child).contains("up"));
+
+            assertEquals(Cli.INTERRUPTED, child.interrupt());
+        } finally {
+            child.process().destroyForcibly();
+        }
+    }
+
+    /** A command of the library that ignores interrupts, with the given patience. */
     @Command(name = "stubborn")
     static class Stubborn implements Callable<Integer> {
         @Mixin

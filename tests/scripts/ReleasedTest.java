@@ -38,6 +38,7 @@ import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.matrix.MatrixFolder;
 import scripts.lib.experiments.matrix.MatrixKind;
 import scripts.lib.experiments.scenario.LabScenario;
+import support.PlantedBrokers;
 import support.Repository;
 import support.TestCluster;
 import toolkit.ContractTest;
@@ -120,8 +121,12 @@ class ReleasedTest {
     void killNodeTakesNodesFromStdin() throws Exception {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream("\ufeff2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
-        try {
-            assertEquals(List.of("2", "kafka01", "3"), KillNode.readTargets(List.of("-", "3")));
+        try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            String[] args = {"-", "3", "--dry-run", "--json", "--runtime", "external", "-b", brokers.address()};
+
+            var forecast = TestCluster.run(KillNode::run, args).exits(0).event("forecast");
+
+            assertEquals(List.of(2, 1, 3), new Event(forecast).ids("nodes"));
         } finally {
             System.setIn(before);
         }

@@ -2,9 +2,13 @@ package toolkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
@@ -26,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine.Model.CommandSpec;
 import scripts.CreateTopic;
 import scripts.FindController;
 import scripts.KillNode;
@@ -36,14 +41,18 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.EventRecords;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.FaultEvent;
-import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.events.SendErrorEvent;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.InjectedFault;
 import support.Repository;
 
 /** Checks that the event records agree with their copies in the standalone scripts and with released event streams. */
 class EventRecordsTest {
     private static final Path EVENTS_PACKAGE = Repository.ROOT.resolve("scripts/lib/core/events");
     private static final Set<String> ENVELOPE = Set.of("ts", "source", "type");
+
+    /** Only a standalone script has a record for these events. */
+    private static final Set<String> SCRIPT_ONLY_TYPES = Set.of("topic", "forecast", "offline");
 
     /** Returns the library's event records by the type of their event. */
     static Map<String, Class<?>> libraryRecords() throws Exception {
@@ -74,8 +83,7 @@ class EventRecordsTest {
         return types;
     }
 
-    static List<Class<?>> standaloneRecords() throws Exception {
-        Set<String> sharedTypes = libraryRecords().keySet();
+    static List<Class<?>> standaloneRecords() {
         return Stream.of(
                         CreateTopic.class,
                         PerfTest.class,
@@ -85,7 +93,6 @@ class EventRecordsTest {
                         ResilientProducer.class)
                 .flatMap(script -> Arrays.stream(script.getDeclaredClasses()))
                 .filter(type -> type.isRecord() && type.getSimpleName().endsWith("Event"))
-                .filter(type -> sharedTypes.contains(eventType(type)))
                 .toList();
     }
 
@@ -106,6 +113,11 @@ class EventRecordsTest {
     @MethodSource("standaloneRecords")
     void aStandaloneScriptWritesTheSameJsonAsTheLibrary(Class<?> standalone) throws Exception {
         Class<?> library = libraryRecords().get(eventType(standalone));
+        if (SCRIPT_ONLY_TYPES.contains(eventType(standalone))) {
+            assertNull(library, "The library now defines this event. Remove it from SCRIPT_ONLY_TYPES.");
+            return;
+        }
+        assertNotNull(library, "The library has no record for " + standalone.getName());
 
         Map<String, Object> values = new HashMap<>();
         for (RecordComponent component : standalone.getRecordComponents()) {
@@ -116,10 +128,42 @@ class EventRecordsTest {
                             : sampleValue(component, values.size()));
         }
 
-        JSON jackson = JSON.std.with(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER);
-        assertEquals(
-                JSON.std.asString(EventRecords.fields(create(library, values))),
-                jackson.asString(create(standalone, values)));
+        assertSameJson(library, standalone, values);
+
+        for (RecordComponent component : library.getRecordComponents()) {
+            if (Set.of(Long.class, Integer.class, Boolean.class).contains(component.getType())
+                    && isNullable(standalone, component.getName())) {
+                values.remove(component.getName());
+            }
+        }
+        assertSameJson(library, standalone, values);
+    }
+
+    private static boolean isNullable(Class<?> type, String name) {
+        return Stream.of(type.getRecordComponents())
+                .anyMatch(each -> each.getName().equals(name) && !each.getType().isPrimitive());
+    }
+
+    private static void assertSameJson(Class<?> library, Class<?> standalone, Map<String, Object> values)
+            throws Exception {
+        String expected = Cli.jsonLine(Cli.newEvent("script", create(library, values)));
+        String actual = emitFromScript(create(standalone, values));
+
+        String timestamp = "\\d{4}-[\\d-]+T[\\d:]+\\.\\d{6}Z";
+        assertEquals(expected.replaceFirst(timestamp, "NOW"), actual.replaceFirst(timestamp, "NOW"));
+    }
+
+    /** Each script has its own copy of the class Output, and the copies have no common type. */
+    private static String emitFromScript(Record event) throws Exception {
+        Class<?> type = Class.forName(event.getClass().getDeclaringClass().getName() + "$Output");
+        Object output = type.getConstructor().newInstance();
+        StringWriter text = new StringWriter();
+        type.getField("json").set(output, true);
+        type.getField("out").set(output, new PrintWriter(text));
+        type.getField("spec").set(output, CommandSpec.create().name("script"));
+
+        type.getMethod("emit", String.class, Object.class).invoke(output, eventType(event.getClass()), event);
+        return text.toString().strip();
     }
 
     @Test
@@ -140,33 +184,29 @@ class EventRecordsTest {
 
     @Test
     void releasedFaultsAreReadWithAllTheirFields() throws Exception {
-        int faults = 0;
+        Set<String> typesSeen = new TreeSet<>();
         for (Map<String, Object> released : releasedEvents()) {
-            if ("fault".equals(released.get("type"))) {
-                assertSameFields(released, toFault(new Event(released)));
-                faults++;
-            } else if ("restored".equals(released.get("type"))) {
-                assertSameFields(released, toRestored(new Event(released)));
+            String type = String.valueOf(released.get("type"));
+            if (!type.matches("fault|restored")) {
+                continue;
             }
+
+            FaultTimeline timeline = new FaultTimeline();
+            timeline.accept(new Event(released));
+
+            // The timeline has no use for the node's name and runtime, which the round trip above covers.
+            int node = (Integer) released.get("node");
+            long atMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse((String) released.get("at")));
+            if (type.equals("fault")) {
+                var expected = new InjectedFault(node, (String) released.get("mode"), atMicros, null);
+                assertEquals(List.of(expected), timeline.nodeFaults());
+            } else {
+                assertEquals(List.of(new FaultTimeline.NodeTime(node, atMicros)), timeline.restorations());
+            }
+            typesSeen.add(type);
         }
 
-        assertTrue(faults > 0, "tests/released has no fault event");
-    }
-
-    private static FaultEvent toFault(Event event) {
-        return new FaultEvent(
-                event.id("node"),
-                event.text("name", null),
-                event.text("mode", null),
-                event.text("runtime", null),
-                Event.instant(event.at()),
-                event.optionalLong("burstMs"),
-                event.optionalLong("everyMs"));
-    }
-
-    private static RestoredEvent toRestored(Event event) {
-        return new RestoredEvent(
-                event.id("node"), event.text("name", null), event.text("runtime", null), Event.instant(event.at()));
+        assertEquals(Set.of("fault", "restored"), typesSeen);
     }
 
     @Test

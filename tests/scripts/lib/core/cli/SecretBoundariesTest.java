@@ -1,0 +1,144 @@
+package scripts.lib.core.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the boundary between a secret and the harmless text that resembles it. */
+class SecretBoundariesTest {
+    private static Secrets secrets(String... arguments) {
+        return Secrets.in(List.of(arguments), Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--cache.key=shop7x, eu-shop7x-orders, shop7x",
+        "--cache.key=shop7x, payments, ***",
+        "--password=shop7x, eu-shop7x-orders, ***",
+        "--password=shop7x --cache.key=shop7x, eu-shop7x-orders, ***",
+        "--cache.key=shop7x --password=shop7x, eu-shop7x-orders, ***"
+    })
+    void onlyAGuessStaysVisibleBecauseItIsPartOfATopicName(String arguments, String topic, String expected) {
+        Secrets secrets = secrets(arguments.split(" ", -1));
+        secrets.keepVisible(List.of(topic));
+
+        assertEquals(expected, secrets.hide("shop7x"));
+    }
+
+    @Test
+    void aCookieThatIsAPlainWordStaysVisible() {
+        Secrets secrets = secrets("-H", "Cookie: theme=midnight; sid=abc123xyz");
+
+        assertEquals("*** expires at midnight", secrets.hide("abc123xyz expires at midnight"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"the auth test failed", "the 'auth' test failed", "token=$TOKEN failed the test"})
+    void aWellKnownPasswordStaysVisibleAsAWordOfASentence(String line) {
+        assertEquals(line, secrets("--password=test").hide(line));
+    }
+
+    @Test
+    void aMalformedJaasSettingIsMaskedWholeButItsPlainWordsStayVisible() {
+        Secrets secrets = secrets("sasl.jaas.config=PlainLoginModule required open sesame");
+
+        assertEquals("invalid: ***", secrets.hide("invalid: PlainLoginModule required open sesame"));
+        assertEquals("PlainLoginModule is required", secrets.hide("PlainLoginModule is required"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-H, X-Tenant: ***", "--title, X-Tenant: acme"})
+    void anUnknownHeaderIsSecretOnlyAfterAHeaderOption(String option, String expected) {
+        assertEquals(List.of(option, expected), Secrets.mask(List.of(option, "X-Tenant: acme")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "abc1def2ghiJKLmnoPQR, ***",
+        "ordersarchivebackup2024, ordersarchivebackup2024",
+        "copyToS3IfItIsNotUpToDate, copyToS3IfItIsNotUpToDate"
+    })
+    void aLongWordIsMaskedOnlyIfItLooksRandom(String word, String expected) {
+        assertEquals(expected, Secrets.mask(word));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "order-123456, order-1234567, order-1234567",
+        "order-1234567, order-12345678, ***8",
+        "123456789, 9123456789 123456789, 9123456789 ***",
+        "hunter2x, 9hunter2x9, 9***9"
+    })
+    void anAdjacentDigitPreventsMaskingOnlyInAnIdOrANumber(String password, String text, String expected) {
+        assertEquals(expected, secrets("--password", password).hide(text));
+    }
+
+    @Test
+    void aQuotedPasswordIsFoundWithoutItsQuotes() {
+        assertEquals("rejected ***", secrets("--password", "'hunter2x'").hide("rejected hunter2x"));
+    }
+
+    @Test
+    void aVeryLongTokenIsMasked() {
+        String token = "a1+b2/".repeat(100);
+
+        assertEquals("rejected ***.", secrets("--token", token).hide("rejected " + token + "."));
+    }
+
+    @Test
+    void aRepeatedCommandKeepsPathsAndWellKnownWords() {
+        Secrets secrets = secrets("--password=sesame", "--token=postgres", "--secret=1234");
+
+        assertEquals(
+                List.of("/opt/sesame/run", "postgres", "1234", "***"),
+                secrets.hide(List.of("/opt/sesame/run", "postgres", "1234", "sesame")));
+    }
+
+    @Test
+    void aShellCommandLosesEveryCopyOfItsPassword() {
+        assertEquals("app --password *** && echo ***", Secrets.maskCommand("app --password hunter2x && echo hunter2x"));
+    }
+
+    @Test
+    void aQuotedLineAlsoLosesSecretsThatWereNotCollected() {
+        assertEquals("*** token=***", secrets("--password=hunter2x").hideInQuotedLine("hunter2x token=other9"));
+    }
+
+    @Test
+    void shorteningAQuotedLineDoesNotRevealTheStartOfASecret() {
+        String start = ". ".repeat(998);
+
+        assertEquals(start + "*** ", secrets("--password=hunter2x").hideInQuotedLine(start + "hunter2x failed"));
+    }
+
+    @Test
+    void jsonWithoutASecretIsUnchanged() {
+        String json = "{\"message\": \"started\"}";
+
+        assertEquals(json, secrets("--password=hunter2x").hideInJson(json));
+    }
+
+    @Test
+    void aFileWithoutASecretIsNotRewrittenAndNoCopyRemains(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(directory.resolve("app.log"), "started\n");
+        FileTime modified = FileTime.fromMillis(1_000_000_000_000L);
+        Files.setLastModifiedTime(log, modified);
+
+        secrets("--password=hunter2x").hideIn(log);
+
+        assertEquals(modified, Files.getLastModifiedTime(log));
+        try (var files = Files.list(directory)) {
+            assertEquals(List.of(log), files.toList());
+        }
+    }
+}

@@ -104,7 +104,7 @@ public final class ProcessingChecker extends LogCheck {
     }
 
     /** Returns the epochs that were committed with the group's offsets; those of a share group have none. */
-    private static Map<TopicPartition, Integer> epochs(
+    static Map<TopicPartition, Integer> epochs(
             Admin admin, GroupLedger.Head head, Map<TopicPartition, Long> committed) throws Exception {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
         if (head.isShareGroup() || committed.isEmpty()) return epochs;

@@ -74,7 +74,8 @@ final class CallDiagnosis {
         }
 
         if (history.hasHttpInput() && !trace.isCommitted()) {
-            return firstWork(trace, call)
+            return firstLastingWrite(call)
+                    .or(() -> firstWork(trace, call))
                     .map(earlier -> new Conclusion(
                             "Call " + earlier.number() + " took effect, but nothing made up for " + call + ". "
                                     + adviseOnTransaction(earlier, call).orElse(""),
@@ -109,6 +110,12 @@ final class CallDiagnosis {
     private String adviseOnSuccess(UsualCall call) {
         return (history.hasHttpInput() ? "Accept the request" : "Commit the offset") + " only after " + call
                 + " has succeeded, and treat a timeout as a failure.";
+    }
+
+    private Optional<UsualCall> firstLastingWrite(UsualCall limit) {
+        return trace.usualCalls().stream()
+                .filter(call -> call.number() < limit.number() && call.mayWrite() && trace.countEffects(call) > 0)
+                .findFirst();
     }
 
     /** Returns the first call before the limit that this part of the trace has made. */

@@ -119,6 +119,14 @@ class CallDiagnosisTest {
     }
 
     @Test
+    void aHalfDoneRequestNamesTheWriteAndNotAnEarlierRead() {
+        cell("SELECT INSERT POST", "SELECT, INSERT, hit POST FAILED, reject")
+                .assertLoss("Call 2 took effect, but nothing made up for call 3.", HALF_DONE);
+        cell("INSERT UPDATE POST", "UPDATE, hit POST FAILED, reject")
+                .assertLoss("Call 2 took effect, but nothing made up for call 3.", HALF_DONE);
+    }
+
+    @Test
     void anUncommittedRecordMustBeFetchedAgain() {
         cell("POST", "fetch-from 0, deliver, hit POST FAILED, crash, fetch-from 11").assertCauses(NOT_DELIVERED_AGAIN);
     }

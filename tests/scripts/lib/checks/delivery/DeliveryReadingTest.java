@@ -114,7 +114,21 @@ class DeliveryReadingTest extends LedgerFixture {
 
         readKeys(checker, 1, "a");
 
-        expect("fail", "EXPIRED", 1, "LOST", 1);
+        DeliveryVerdict verdict = expect("fail", "EXPIRED", 1, "LOST", 1);
+        assertEquals(
+                List.of("lost 2", "expired 1"),
+                verdict.outcome().findings().examples().stream()
+                        .map(example -> example.get("anomaly") + " " + example.get("seq"))
+                        .toList());
+    }
+
+    @Test
+    void aRecordIsInconsistentIfItWasAcknowledgedBeyondTheEndButIsElsewhere() throws Exception {
+        written(true).acknowledged(1, 0, 5, 0);
+
+        readKeys(checker, 0, "run/p/1");
+
+        expect("fail", "INCONSISTENT", 1);
     }
 
     @ParameterizedTest

@@ -90,6 +90,7 @@ class DeliveryReportTest extends LedgerFixture {
         assertEquals(List.of(true, false), verdict.reasons().stream().map(Diagnosis::explainsLoss).toList());
         assertContains("Set acks=all.", verdict.explanation(Anomaly.LOST));
         assertContains("Set enable.idempotence=true", verdict.explanation(Anomaly.DUPLICATE));
+        assertFalse(verdict.explanation(Anomaly.DUPLICATE).contains("Set acks=all."));
         assertEquals(List.of(), verdict.warnings(Diagnosis.ENGLISH));
     }
 

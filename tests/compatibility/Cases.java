@@ -4,6 +4,7 @@ import static compatibility.Precision.EXACT;
 import static compatibility.Precision.WORDS;
 import static scripts.lib.core.cli.Cli.ALL_FAILED;
 import static scripts.lib.core.cli.Cli.ANOMALY;
+import static scripts.lib.core.cli.Cli.FAILED;
 import static scripts.lib.core.cli.Cli.INCOMPLETE;
 import static scripts.lib.core.cli.Cli.INTERRUPTED;
 import static scripts.lib.core.cli.Cli.MISSED;
@@ -27,6 +28,7 @@ import support.TestCluster;
  *   <li>{@code {node}} is the ID of a node other than the active controller. If a node is down, it is this one.
  *   <li>{@code {controller}} is the ID of the active controller while a node is down.
  *   <li>{@code {not-kafka}} is the address of a server that doesn't speak Kafka's protocol.
+ *   <li>{@code {mock}} is the address of the mock brokers, which have the topic "t".
  * </ul>
  */
 final class Cases {
@@ -83,6 +85,12 @@ final class Cases {
                 Case.of(WORDS, "find-controller -b {not-kafka}").alsoAsJson().exits(UNREACHABLE),
                 Case.of(WORDS, "watch-isr --once -b {not-kafka}").alsoAsJson().exits(UNREACHABLE),
                 Case.of(WORDS, "health -b {not-kafka}").alsoAsJson().exits(UNREACHABLE));
+    }
+
+    static List<Case> reassignment() {
+        return List.of(
+                query("watch-isr --once -b {mock}"),
+                Case.of(WORDS, "watch-isr --once --topic missing -b {mock}").exits(FAILED));
     }
 
     /** The cases that inject faults come last, so that the others see a cluster at rest. */

@@ -25,6 +25,7 @@ import scripts.ReachTest;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
+import support.PlantedBrokers;
 import support.Repository;
 import support.TestCluster;
 
@@ -36,8 +37,8 @@ import support.TestCluster;
 @Tag("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
-    /** After a release, update this commit and remove the entries from the list of intended differences. */
-    private static final String LATEST_RELEASE = "18f7ec89";
+    /** After a release, update this commit, and remove the intended differences and the {@link Change} tests. */
+    static final String LATEST_RELEASE = "18f7ec89";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 
@@ -126,18 +127,29 @@ class CompatibilityTest {
 
     @Test
     @Order(4)
+    void outputIsCompatibleDuringAReassignment() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.isr = List.of(1, 2);
+            brokers.adding = List.of(3);
+            placeholders.put("{mock}", brokers.address());
+            assertCompatible(Situation.REASSIGNMENT, Cases.reassignment());
+        }
+    }
+
+    @Test
+    @Order(5)
     void outputIsCompatibleOnAHealthyCluster() throws Exception {
         assertCompatible(Situation.HEALTHY, Cases.healthy());
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void outputIsCompatibleWithANodeDown() throws Exception {
         assertCompatible(Situation.NODE_DOWN, Cases.nodeDown());
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void outputIsCompatibleWithAnotherKafkaOnADeadNodesPort() throws Exception {
         establish(Situation.NODE_DOWN);
         try (AutoCloseable otherKafka =
@@ -188,7 +200,7 @@ class CompatibilityTest {
 
     /** Brings the cluster into a situation, and waits until it is at rest. */
     private void establish(Situation situation) throws Exception {
-        if (situation == Situation.NO_CLUSTER) {
+        if (situation == Situation.NO_CLUSTER || situation == Situation.REASSIGNMENT) {
             return;
         }
 

@@ -10,6 +10,9 @@ enum Situation {
     /** The commands read stored files, or fail before they reach a cluster. */
     NO_CLUSTER,
 
+    /** Mock brokers report that a reassignment is adding a replica to each partition. */
+    REASSIGNMENT,
+
     HEALTHY,
 
     /** A node other than the active controller is dead and fenced. */

@@ -48,9 +48,8 @@ class ClusterCompatibilityTest {
     void restoreCluster() throws Exception {
         System.clearProperty("KAFKA_BOOTSTRAP");
         TestCluster.healthy();
-        TestCluster.deleteTopics(topics().stream()
-                .filter(name -> !existingTopics.contains(name))
-                .toList());
+        TestCluster.deleteTopics(
+                topics().stream().filter(name -> !existingTopics.contains(name)).toList());
     }
 
     private static Set<String> topics() throws Exception {

@@ -44,12 +44,15 @@ class CrashCompatibilityTest {
 
     /** No command checks a stored history again, so this calls the release's classes. */
     private Event checkHistory(Release release) throws Exception {
-        Object codec = release.load("scripts.lib.crashtest.run.Families").getField("CODEC").get(null);
+        Object codec = release.load("scripts.lib.crashtest.run.Families")
+                .getField("CODEC")
+                .get(null);
         Object history = call(release, "history.HistoryFile", "read", directory, codec);
         Object judgement = call(release, "run.Families", "judge", history);
         Object result = call(release, "report.ResultBuilder", "from", judgement);
         Object fields = call(release, "report.ResultJson", "write", result);
-        return new Event(JSON.std.mapFrom(JSON.std.asString(fields.getClass().getMethod("asMap").invoke(fields))));
+        return new Event(JSON.std.mapFrom(
+                JSON.std.asString(fields.getClass().getMethod("asMap").invoke(fields))));
     }
 
     private static Object call(Release release, String className, String name, Object... arguments) throws Exception {
@@ -99,11 +102,13 @@ class CrashCompatibilityTest {
         server.start();
         try {
             int port = server.getAddress().getPort();
-            List<String> command =
-                    command("--instances 2 --rate 20 --dependency api=127.0.0.1:" + port, "dependencies", SampleApp.class);
+            List<String> command = command(
+                    "--instances 2 --rate 20 --dependency api=127.0.0.1:" + port, "dependencies", SampleApp.class);
             command.addAll(List.of("{state}", "connects-to-{api}"));
 
-            version.release().run(command, output -> steps.toFile().length() > 0).exits(Cli.INTERRUPTED);
+            version.release()
+                    .run(command, output -> steps.toFile().length() > 0)
+                    .exits(Cli.INTERRUPTED);
         } finally {
             server.stop(0);
         }

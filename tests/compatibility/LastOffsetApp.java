@@ -26,7 +26,8 @@ public final class LastOffsetApp {
             consumer.subscribe(List.of("in"));
             while (true) {
                 for (var record : consumer.poll(Duration.ofMillis(100))) {
-                    producer.send(new ProducerRecord<>("out", record.key(), record.value())).get();
+                    producer.send(new ProducerRecord<>("out", record.key(), record.value()))
+                            .get();
                     var partition = new TopicPartition(record.topic(), record.partition());
                     consumer.commitSync(Map.of(partition, new OffsetAndMetadata(record.offset())));
                 }

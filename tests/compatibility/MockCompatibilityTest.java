@@ -73,7 +73,8 @@ class MockCompatibilityTest {
     void killNodeLooksForEvidence(Version version) throws Exception {
         Run run = version.run("kill-node 3 --kill-command true --start-command true --for 300ms --json" + connection);
 
-        assertEquals(version.expects(null, false), run.exits(Cli.OK).event("fault").get("confirmed"));
+        assertEquals(
+                version.expects(null, false), run.exits(Cli.OK).event("fault").get("confirmed"));
     }
 
     /** The missing scenario stops the release after it has accepted the cluster. */
@@ -89,14 +90,16 @@ class MockCompatibilityTest {
 
     @Change
     void watchIsrStartsWithAHeadlineAndNamesFiveTopics(Version version) throws Exception {
-        List<String> topics = Stream.of(1, 2, 3, 4, 5, 6, 7).map(n -> "orders" + n).toList();
+        List<String> topics =
+                Stream.of(1, 2, 3, 4, 5, 6, 7).map(n -> "orders" + n).toList();
         brokers.topics.addAll(topics);
         brokers.isr = List.of(1, 2);
 
         String out = version.run("watch-isr --once" + connection).exits(Cli.OK).out();
 
         assertEquals(version.expects(true, false), out.startsWith("controller 2"), out);
-        assertEquals(version.expects(7L, 5L), topics.stream().filter(out::contains).count(), out);
+        assertEquals(
+                version.expects(7L, 5L), topics.stream().filter(out::contains).count(), out);
     }
 
     @Change
@@ -120,7 +123,8 @@ class MockCompatibilityTest {
             return Optional.empty();
         }
 
-        try (var data = new GZIPInputStream(URI.create(address.group() + "data").toURL().openStream())) {
+        try (var data =
+                new GZIPInputStream(URI.create(address.group() + "data").toURL().openStream())) {
             Event run = new Event(JSON.std.mapFrom(data)).objects("runs").get(0);
             return run.object("cluster").flatMap(cluster -> cluster.object("overview"));
         } catch (IOException e) {
@@ -192,7 +196,8 @@ class MockCompatibilityTest {
     void anUnfinishedHandshakeIsNotALostQuorum(Version version) throws Exception {
         brokers.handshakeDelayMs = 60_000;
 
-        version.run("find-controller --timeout 1s" + connection).exits(version.expects(Cli.NO_CONTROLLER, Cli.UNREACHABLE));
+        version.run("find-controller --timeout 1s" + connection)
+                .exits(version.expects(Cli.NO_CONTROLLER, Cli.UNREACHABLE));
     }
 
     /** The release ends long before an hour has passed. The working tree skips only a last probe that is too short. */

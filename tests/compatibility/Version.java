@@ -27,7 +27,8 @@ enum Version {
 
     /** Splits only the line at its spaces, so the further arguments may contain some. */
     static List<String> words(String line, Object... moreArguments) {
-        return Stream.concat(Stream.of(line.split(" ")), Stream.of(moreArguments).map(Object::toString))
+        return Stream.concat(
+                        Stream.of(line.split(" ")), Stream.of(moreArguments).map(Object::toString))
                 .toList();
     }
 

@@ -80,7 +80,8 @@ class FaultForecastTest {
     }
 
     private Plan forecast(int... ids) throws Exception {
-        List<Target> targets = IntStream.of(ids).mapToObj(id -> known.get(id - 1)).toList();
+        List<Target> targets =
+                IntStream.of(ids).mapToObj(id -> known.get(id - 1)).toList();
         var fault = new KillNode.Fault(targets.stream().map(Target::name).toList(), KillNode.Mode.KILL, false);
         var prober = new KillNode.Prober("PLAINTEXT", LOCAL);
         return new KillNode.Predictor(clients, prober, known, links).predict(fault, targets);
@@ -241,7 +242,9 @@ class FaultForecastTest {
     }
 
     private List<String> voterHosts() throws Exception {
-        return Quorum.await(clients, LOCAL, 1).voters().stream().map(Node::host).toList();
+        return Quorum.await(clients, LOCAL, Integer.MAX_VALUE).voters().stream()
+                .map(Node::host)
+                .toList();
     }
 
     @Test

@@ -157,7 +157,8 @@ class HealthTest {
         awaitDocumentedOutput("None", "client");
 
         Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
-        String output = awaitDocumentedOutput("A broker has lost one of its disks", "client").out();
+        String output = awaitDocumentedOutput("A broker has lost one of its disks", "client")
+                .out();
         assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
 
         kill("2", "--mode=stop");
@@ -205,7 +206,8 @@ class HealthTest {
     @Order(6)
     void reportsLeaderlessPartitionAsMostSevere() throws Exception {
         kill("3");
-        String output = awaitDocumentedOutput("A partition's only replica is down", "client").out();
+        String output = awaitDocumentedOutput("A partition's only replica is down", "client")
+                .out();
         assertTrue(output.contains("\naudit   0 "), output);
 
         restore("3");

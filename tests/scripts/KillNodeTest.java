@@ -316,7 +316,8 @@ class KillNodeTest {
         try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             String kill = "--kill-command=touch '" + temp + "/killed-{id}'";
             String start = "--start-command=touch '" + temp + "/started-{id}'";
-            var child = TestCluster.child(KillNode.class, "3", "--for=1h", "--force", kill, start, "-b", brokers.address());
+            var child =
+                    TestCluster.child(KillNode.class, "3", "--for=1h", "--force", kill, start, "-b", brokers.address());
             try {
                 TestCluster.await("the fault", () -> Files.exists(temp.resolve("killed-3")));
                 assertFalse(Files.exists(temp.resolve("started-3")));

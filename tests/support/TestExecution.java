@@ -198,7 +198,8 @@ public final class TestExecution implements TestExecutionListener {
             case FAILED -> {
                 TestCluster.endChildren(startNanos.get(test.getUniqueId()));
                 TestOutcome failure = toOutcome(test, Status.FAILED, 1, stackTrace(problem));
-                outcomes.accept(problem != null && WrongVerdicts.mayExplain(problem) ? failure.withoutRetry() : failure);
+                outcomes.accept(
+                        problem != null && WrongVerdicts.mayExplain(problem) ? failure.withoutRetry() : failure);
             }
         }
     }

@@ -14,6 +14,9 @@ final class WrongVerdicts {
     private static final Set<Object> VERDICT_CODES = Set.of(Cli.OK, Cli.ANOMALY, Cli.INCOMPLETE);
     private static final Pattern VERDICT = Pattern.compile("\\b(pass|fail)\\b", Pattern.CASE_INSENSITIVE);
 
+    /** In a command's output, "pass" and "fail" are also ordinary words. */
+    private static final Pattern PRINTED_VERDICT = Pattern.compile("\\b(PASS|FAIL|verdict\\W+(pass|fail))\\b");
+
     private WrongVerdicts() {}
 
     static boolean mayExplain(Throwable problem) {
@@ -31,7 +34,7 @@ final class WrongVerdicts {
                     comparison.getExpected().getEphemeralValue(),
                     comparison.getActual().getEphemeralValue());
         }
-        return !verdictsIn(failure.getMessage()).isEmpty();
+        return PRINTED_VERDICT.matcher(String.valueOf(failure.getMessage())).find();
     }
 
     /** A busy machine can make a run INCOMPLETE, which isn't a wrong answer. */

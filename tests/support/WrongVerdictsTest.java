@@ -34,7 +34,7 @@ class WrongVerdictsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FAIL: One is lost., true", "The node failed to start., false"})
+    @CsvSource({"FAIL: One is lost., true", "{verdict=fail}, true", "Writes fail. Pass --force., false"})
     void aConditionIsJudgedByItsMessage(String output, boolean isWrong) {
         assertEquals(isWrong, isFinal(() -> assertTrue(output.startsWith("PASS"), output)));
     }

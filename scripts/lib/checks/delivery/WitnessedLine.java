@@ -109,12 +109,9 @@ record WitnessedLine(
 
             if (hasFailed) {
                 witnessed.markRejected(seq, partition);
-            } else {
-                witnessed.markIndeterminate(seq, partition);
-            }
-            if (hasFailed) {
                 ledger.failed(seq, NO_ATTEMPT);
             } else {
+                witnessed.markIndeterminate(seq, partition);
                 ledger.indeterminate(seq);
             }
         }

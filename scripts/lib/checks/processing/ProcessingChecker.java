@@ -104,8 +104,8 @@ public final class ProcessingChecker extends LogCheck {
     }
 
     /** Returns the epochs that were committed with the group's offsets; those of a share group have none. */
-    static Map<TopicPartition, Integer> epochs(
-            Admin admin, GroupLedger.Head head, Map<TopicPartition, Long> committed) throws Exception {
+    static Map<TopicPartition, Integer> epochs(Admin admin, GroupLedger.Head head, Map<TopicPartition, Long> committed)
+            throws Exception {
         Map<TopicPartition, Integer> epochs = new HashMap<>();
         if (head.isShareGroup() || committed.isEmpty()) return epochs;
         var offsets = admin.listConsumerGroupOffsets(head.group()).partitionsToOffsetAndMetadata();

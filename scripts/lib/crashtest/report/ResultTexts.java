@@ -88,14 +88,16 @@ public final class ResultTexts {
         if (result.rows().isEmpty()) {
             return "done";
         }
-        return describe(result.rows().get(result.rows().size() - 1), result.rules().compare());
+        return describe(
+                result.rows().get(result.rows().size() - 1), result.rules().compare());
     }
 
     static String describe(CrashResult.Row fault, Compare compare) {
         List<String> parts = new ArrayList<>();
         columns(compare).forEach((kind, heading) -> {
             if (fault.counts().containsKey(kind)) {
-                parts.add(heading.toLowerCase(Locale.ROOT) + " " + Quantity.of(fault.counts().get(kind)));
+                parts.add(heading.toLowerCase(Locale.ROOT) + " "
+                        + Quantity.of(fault.counts().get(kind)));
             }
         });
 

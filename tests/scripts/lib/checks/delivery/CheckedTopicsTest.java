@@ -63,17 +63,28 @@ class CheckedTopicsTest extends LedgerFixture {
     /** The program writes to t and u. It reads a part of "gap" and all of "in", and "direct" without the proxy. */
     private List<File> witnessLedgers() throws Exception {
         return List.of(ledger(
-                client(1, "t", "all"), client(2, "u", "all"), client(3, "t", "all"),
-                batch(1, 1, "'offset':0", "a"), batch(2, 1, "'offset':0", "b"), batch(3, 1, "'offset':1", "c"),
+                client(1, "t", "all"),
+                client(2, "u", "all"),
+                client(3, "t", "all"),
+                batch(1, 1, "'offset':0", "a"),
+                batch(2, 1, "'offset':0", "b"),
+                batch(3, 1, "'offset':1", "c"),
                 CONSUMER,
-                delivered("gap", 0, 2), committed("gap", 0, 5),
-                delivered("in", 0, 5), committed("in", 0, 5),
+                delivered("gap", 0, 2),
+                committed("gap", 0, 5),
+                delivered("in", 0, 5),
+                committed("in", 0, 5),
                 committed("direct", 0, 5),
-                end(1, 1), end(2, 1), end(3, 1), CONSUMERS_END));
+                end(1, 1),
+                end(2, 1),
+                end(3, 1),
+                CONSUMERS_END));
     }
 
     private static List<String> summaries(List<? extends Verdict<?>> verdicts) {
-        return verdicts.stream().map(verdict -> json(verdict, "topic").get(0) + " " + verdict.incomplete()).toList();
+        return verdicts.stream()
+                .map(verdict -> json(verdict, "topic").get(0) + " " + verdict.incomplete())
+                .toList();
     }
 
     @Test
@@ -88,7 +99,8 @@ class CheckedTopicsTest extends LedgerFixture {
     @Test
     void abortsIfTheOnlyTopicIsMissing() {
         assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only("u")));
-        assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS));
+        assertThrows(
+                Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS));
     }
 
     @Test
@@ -108,9 +120,11 @@ class CheckedTopicsTest extends LedgerFixture {
         List<String> expected = List.of("u [interrupted]");
 
         assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only("u"))));
-        assertEquals(expected, summaries(DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS)));
+        assertEquals(
+                expected, summaries(DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS)));
         assertEquals(expected, summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only("u"))));
-        assertEquals(List.of("in []"), summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only("in"))));
+        assertEquals(
+                List.of("in []"), summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only("in"))));
     }
 
     @Test
@@ -127,11 +141,15 @@ class CheckedTopicsTest extends LedgerFixture {
     @Test
     void rejectsAMisspelledTopic() {
         TopicFilter typo = only("t", "x");
-        String opening = "The ledgers contain no writes or commits for topic x. Choose one of these topics with --topic: ";
+        String opening =
+                "The ledgers contain no writes or commits for topic x. Choose one of these topics with --topic: ";
 
-        Cli.Exit producers = assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(command, producerLedgers(), null, typo));
-        Cli.Exit load = assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), typo, PowerLoss.HARMLESS));
-        Cli.Exit clients = assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(command, witnessLedgers(), null, typo));
+        Cli.Exit producers = assertThrows(
+                Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(command, producerLedgers(), null, typo));
+        Cli.Exit load = assertThrows(
+                Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), typo, PowerLoss.HARMLESS));
+        Cli.Exit clients =
+                assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(command, witnessLedgers(), null, typo));
 
         assertEquals(opening + "t, u.", producers.getMessage());
         assertEquals(opening + "t, u.", load.getMessage());
@@ -166,15 +184,21 @@ class CheckedTopicsTest extends LedgerFixture {
 
     @ParameterizedTest
     @CsvSource({"out, 4, 1", "out, 5, 0", "g-counts-changelog, 4, 0"})
-    void equalOutputBreaksExactlyOnceOnlyAfterARedelivery(String topic, long resumedAt, long duplicates) throws Exception {
+    void equalOutputBreaksExactlyOnceOnlyAfterARedelivery(String topic, long resumedAt, long duplicates)
+            throws Exception {
         File file = ledger(
                 with(client(1, topic, "all"), "'guarantee':'exactly-once'"),
                 batch(1, 1, "'offset':0", "a", "a"),
-                CONSUMER, "{'consumer':1,'streams':'g'}",
-                delivered("in", 0, 5), delivered("in", resumedAt, 9), committed("in", 0, 9),
-                end(1, 2), CONSUMERS_END);
+                CONSUMER,
+                "{'consumer':1,'streams':'g'}",
+                delivered("in", 0, 5),
+                delivered("in", resumedAt, 9),
+                committed("in", 0, 9),
+                end(1, 2),
+                CONSUMERS_END);
 
-        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(command, List.of(file), PowerLoss.HARMLESS).get(0);
+        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(command, List.of(file), PowerLoss.HARMLESS)
+                .get(0);
 
         assertEquals(duplicates, verdict.count(Anomaly.DUPLICATE));
         assertEquals(duplicates > 0 ? "fail" : "incomplete", verdict.verdict());
@@ -195,7 +219,8 @@ class CheckedTopicsTest extends LedgerFixture {
     @Test
     void reportsTheTrafficThatGetsNoVerdict() throws Exception {
         assertEquals(
-                List.of("The commits of group g weren't checked for partitions that it didn't read through the proxy.",
+                List.of(
+                        "The commits of group g weren't checked for partitions that it didn't read through the proxy.",
                         "The program's input wasn't compared with its output."),
                 UncheckedTraffic.report(command, witnessLedgers()));
         assertEquals(List.of("unchecked", "unchecked"), command.eventTypes);
@@ -224,6 +249,9 @@ class CheckedTopicsTest extends LedgerFixture {
     }
 
     private static List<String> plannedClasses(List<File> ledgers, TopicFilter topics) throws Exception {
-        return DeliveryTestCases.forLedgers("c", ledgers, topics).stream().map(TestCase::className).distinct().toList();
+        return DeliveryTestCases.forLedgers("c", ledgers, topics).stream()
+                .map(TestCase::className)
+                .distinct()
+                .toList();
     }
 }

@@ -19,11 +19,15 @@ class CommittedOffsetsTest extends LedgerFixture {
     @ParameterizedTest
     @CsvSource({", t", "g-x-repartition, g-x-repartition"})
     void includesAnInternalTopicOnlyOnRequest(String selected, String expected) throws Exception {
-        List<CommittedOffsets> commits = read(selected == null ? only() : only(selected),
-                "{'consumer':1,'streams':'g'}", committed("t", 0, 1), committed("g-x-repartition", 0, 1),
+        List<CommittedOffsets> commits = read(
+                selected == null ? only() : only(selected),
+                "{'consumer':1,'streams':'g'}",
+                committed("t", 0, 1),
+                committed("g-x-repartition", 0, 1),
                 committed("uncertain", 0, 1).replace("committed", "unanswered"));
 
-        assertEquals(List.of(expected), commits.stream().map(CommittedOffsets::topic).toList());
+        assertEquals(
+                List.of(expected), commits.stream().map(CommittedOffsets::topic).toList());
         assertEquals(Set.of(10L, 20L), commits.get(0).commitTimesMs());
     }
 
@@ -38,14 +42,19 @@ class CommittedOffsetsTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"h, 0, 3, false, 1", "'', 0, 3, false, 0", "h, 3, 3, false, 0", "h, 0, 0, false, 0", "h, 0, 3, true, 0"})
-    void aSharedClientIdMattersOnlyIfTheStartIsUnknown(String otherGroup, int resumed, int first, boolean sawStart, int caveats) throws Exception {
+    @CsvSource({"h, 0, 3, false, 1", "'', 0, 3, false, 0", "h, 3, 3, false, 0", "h, 0, 0, false, 0", "h, 0, 3, true, 0"
+    })
+    void aSharedClientIdMattersOnlyIfTheStartIsUnknown(
+            String otherGroup, int resumed, int first, boolean sawStart, int caveats) throws Exception {
         String partition = "{'group':'g','topic':'t','partition':0}";
 
-        List<CommittedOffsets> commits = read(only(),
+        List<CommittedOffsets> commits = read(
+                only(),
                 "{'consumer':1,'group':'" + otherGroup + "'}",
-                "{'ledger':4,'consumer':2,'client':'unrelated'}", "{'consumer':2,'group':'i'}",
-                with(partition, "'resumed':[" + resumed + "]"), sawStart ? with(partition, "'began':3") : "",
+                "{'ledger':4,'consumer':2,'client':'unrelated'}",
+                "{'consumer':2,'group':'i'}",
+                with(partition, "'resumed':[" + resumed + "]"),
+                sawStart ? with(partition, "'began':3") : "",
                 committed("t", first, 5));
 
         assertEquals(caveats, commits.get(0).incomplete().size());
@@ -53,14 +62,19 @@ class CommittedOffsetsTest extends LedgerFixture {
 
     @Test
     void anotherGroupIsAReaderOnlyIfItReceivedRecordsOfTheTopic() throws Exception {
-        CommittedOffsets commits = read(only(),
-                delivered("t", 0, 5), committed("t", 0, 5),
-                "{'ledger':4,'consumer':2,'client':'d'}", "{'consumer':2,'group':'busy'}",
-                "{'consumer':2,'topic':'t','partition':0,'delivered':[0,5]}",
-                "{'ledger':4,'consumer':3,'client':'e'}", "{'consumer':3,'group':'idle'}",
-                "{'consumer':3,'topic':'t','partition':0,'delivered':[5,5]}",
-                "{'consumer':1,'unchecked':'share-group','subject':'queue'}",
-                "{'consumer':1,'unchecked':'reset','subject':'rewound'}").get(0);
+        CommittedOffsets commits = read(
+                        only(),
+                        delivered("t", 0, 5),
+                        committed("t", 0, 5),
+                        "{'ledger':4,'consumer':2,'client':'d'}",
+                        "{'consumer':2,'group':'busy'}",
+                        "{'consumer':2,'topic':'t','partition':0,'delivered':[0,5]}",
+                        "{'ledger':4,'consumer':3,'client':'e'}",
+                        "{'consumer':3,'group':'idle'}",
+                        "{'consumer':3,'topic':'t','partition':0,'delivered':[5,5]}",
+                        "{'consumer':1,'unchecked':'share-group','subject':'queue'}",
+                        "{'consumer':1,'unchecked':'reset','subject':'rewound'}")
+                .get(0);
 
         assertEquals(Set.of("busy", "queue"), commits.otherReaders());
         assertEquals(Map.of(), commits.redelivered());

@@ -24,14 +24,16 @@ class DeliveryReadingTest extends LedgerFixture {
         readKeys(checker, 0, "run/p/1", null);
         checker.awaitLedgers();
 
-        assertEquals(List.of(List.of("run/p", "run/q"), 2L), json(expect("fail", "LOST", 1), "producers", "acknowledged"));
+        assertEquals(
+                List.of(List.of("run/p", "run/q"), 2L), json(expect("fail", "LOST", 1), "producers", "acknowledged"));
     }
 
     @Test
     void rejectsLedgersOfARecreatedTopic() throws Exception {
         load(with(HEAD, "'topicId':'old'"), ACK, end(1, 1));
 
-        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> load(HEAD.replace("'p'", "'q'"), with(end(1, 0), "'topicId':'new'")));
+        Cli.Exit exit = assertThrows(
+                Cli.Exit.class, () -> load(HEAD.replace("'p'", "'q'"), with(end(1, 0), "'topicId':'new'")));
 
         assertContains("deleted and recreated", exit.getMessage());
     }
@@ -40,7 +42,12 @@ class DeliveryReadingTest extends LedgerFixture {
     void distinguishesAbortedFromLostRecordsOfAWitnessedClient() throws Exception {
         load(client(1, "t", "all"), batch(1, 1, "'offset':0", "a", "b", "c"), end(1, 3));
 
-        readRows(checker, 0, new Row(0, "a", "value", false), new Row(0, "b", "value", true), new Row(0, null, null, true));
+        readRows(
+                checker,
+                0,
+                new Row(0, "a", "value", false),
+                new Row(0, "b", "value", true),
+                new Row(0, null, null, true));
 
         DeliveryVerdict verdict = expect("fail", "ABORTED", 1, "LOST", 1);
         assertEquals(List.of("2025-11-24T16:00:00Z"), json(verdict, "lostFrom"));
@@ -67,9 +74,14 @@ class DeliveryReadingTest extends LedgerFixture {
 
     @Test
     void matchesEachEqualRecordWithADifferentSend() throws Exception {
-        load(client(1, "t", "all"), client(2, "t", "all"),
-                batch(1, 1, NO_RESPONSE, "a", "a"), batch(2, 1, NO_RESPONSE, "a"), batch(2, 2, "'offset':3", "b"),
-                end(1, 2), end(2, 2));
+        load(
+                client(1, "t", "all"),
+                client(2, "t", "all"),
+                batch(1, 1, NO_RESPONSE, "a", "a"),
+                batch(2, 1, NO_RESPONSE, "a"),
+                batch(2, 2, "'offset':3", "b"),
+                end(1, 2),
+                end(2, 2));
 
         readKeys(checker, 0, "a", "a", "a", "b");
 
@@ -89,18 +101,29 @@ class DeliveryReadingTest extends LedgerFixture {
     void aDuplicateHasItsOwnTimestamp() throws Exception {
         load(client(1, "t", "all"), batch(1, 1, NO_RESPONSE, "a"), batch(1, 1, "'offset':1", "a", "b"), end(1, 3));
 
-        readRows(checker, 0, new Row(10, "a", "value", true), new Row(20, "a", "value", true), new Row(30, "b", "value", true));
+        readRows(
+                checker,
+                0,
+                new Row(10, "a", "value", true),
+                new Row(20, "a", "value", true),
+                new Row(30, "b", "value", true));
 
         DeliveryVerdict verdict = expect("pass", "DUPLICATE", 1);
-        assertEquals(List.of(example(Anomaly.DUPLICATE, "r/app#1/1", 1, 0, 1, 0, 20)), verdict.outcome().findings().examples());
+        assertEquals(
+                List.of(example(Anomaly.DUPLICATE, "r/app#1/1", 1, 0, 1, 0, 20)),
+                verdict.outcome().findings().examples());
         assertEquals(List.of(new Diagnosis(AnomalyCause.RETRIED, 1)), verdict.reasons());
     }
 
     @ParameterizedTest
     @CsvSource({"t, id, 2, pass, 0", "t, id, 1, incomplete, 1", "t, old, 2, incomplete, 2", "u, id, 2, incomplete, 2"})
-    void excusesOnlyTheRecordsThatAClientDeleted(String topic, String id, int before, String result, int expired) throws Exception {
-        load(with(client(1, "t", "all"), "'topicId':'id'"), batch(1, 1, "'offset':0", "a", "b", "c"),
-                "{'deleted':" + before + ",'topic':'" + topic + "','topicId':'" + id + "','partition':0}", end(1, 3));
+    void excusesOnlyTheRecordsThatAClientDeleted(String topic, String id, int before, String result, int expired)
+            throws Exception {
+        load(
+                with(client(1, "t", "all"), "'topicId':'id'"),
+                batch(1, 1, "'offset':0", "a", "b", "c"),
+                "{'deleted':" + before + ",'topic':'" + topic + "','topicId':'" + id + "','partition':0}",
+                end(1, 3));
 
         readKeys(checker, 2, "a", "b", "c");
 
@@ -109,8 +132,12 @@ class DeliveryReadingTest extends LedgerFixture {
 
     @Test
     void aRetriedRecordMayHaveHadItsOnlyCopyAmongTheDeletedRecords() throws Exception {
-        load(client(1, "t", "1"), batch(1, 1, NO_RESPONSE, "a"), batch(1, 1, "'offset':1", "a", "b"),
-                "{'deleted':1,'topic':'t','partition':0}", end(1, 3));
+        load(
+                client(1, "t", "1"),
+                batch(1, 1, NO_RESPONSE, "a"),
+                batch(1, 1, "'offset':1", "a", "b"),
+                "{'deleted':1,'topic':'t','partition':0}",
+                end(1, 3));
 
         readKeys(checker, 1, "a");
 

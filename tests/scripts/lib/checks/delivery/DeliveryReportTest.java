@@ -28,15 +28,21 @@ class DeliveryReportTest extends LedgerFixture {
         DeliveryVerdict verdict = expect("pass");
 
         assertEquals("all 2 acknowledged records are in t, once and in order", verdict.headline());
-        assertEquals("producer run/p had 2 records acknowledged in t; no record was lost, duplicated or reordered", verdict.sentence());
+        assertEquals(
+                "producer run/p had 2 records acknowledged in t; no record was lost, duplicated or reordered",
+                verdict.sentence());
         assertEquals(List.of(), verdict.remarks());
         assertEquals(List.of(), verdict.notices());
         assertEquals("", verdict.limits());
         for (String field : List.of("lostFrom", "lostTo", "permitted", "clients", "reasons")) {
             assertFalse(verdict.fields().asMap().containsKey(field), field);
         }
-        assertEquals(List.of("read|2", "of other runs|0", "lost|0"), rows(verdict.tables().get(0)).subList(5, 8));
-        assertEquals(List.of("PARTITION|ACKNOWLEDGED|READ", "0|2|2"), rows(verdict.tables().get(1)));
+        assertEquals(
+                List.of("read|2", "of other runs|0", "lost|0"),
+                rows(verdict.tables().get(0)).subList(5, 8));
+        assertEquals(
+                List.of("PARTITION|ACKNOWLEDGED|READ", "0|2|2"),
+                rows(verdict.tables().get(1)));
         assertEquals(List.of("", ""), verdict.tables().subList(2, 4));
     }
 
@@ -64,16 +70,36 @@ class DeliveryReportTest extends LedgerFixture {
         DeliveryVerdict verdict = expect("fail", "LOST", 3);
 
         assertEquals("t lost 3 of 3 acknowledged records", verdict.headline());
-        assertEquals(List.of("2 anomalies coincided with the kill fault on node 1.", "1 anomaly coincided with the pause fault on node 2."), verdict.remarks());
+        assertEquals(
+                List.of(
+                        "2 anomalies coincided with the kill fault on node 1.",
+                        "1 anomaly coincided with the pause fault on node 2."),
+                verdict.remarks());
         assertEquals(List.of("1970-01-01T00:00:00Z", "1970-01-01T00:00:02Z"), json(verdict, "lostFrom", "lostTo"));
         assertEquals(
-                List.of("FAULT|FROM|UNTIL|ANOMALIES", "kill 1|1970-01-01T00:00:00.500Z|1970-01-01T00:00:02Z|2", "pause 2|1970-01-01T00:00:02.250Z|the end|1"),
+                List.of(
+                        "FAULT|FROM|UNTIL|ANOMALIES",
+                        "kill 1|1970-01-01T00:00:00.500Z|1970-01-01T00:00:02Z|2",
+                        "pause 2|1970-01-01T00:00:02.250Z|the end|1"),
                 rows(verdict.tables().get(2)));
         assertEquals(
-                List.of("lost|0|0|-|1970-01-01T00:00:00Z|kill 1 -0.50 s|run/p/1", "lost|0|1|-|1970-01-01T00:00:01Z|kill 1 +0.50 s|run/p/2"),
+                List.of(
+                        "lost|0|0|-|1970-01-01T00:00:00Z|kill 1 -0.50 s|run/p/1",
+                        "lost|0|1|-|1970-01-01T00:00:01Z|kill 1 +0.50 s|run/p/2"),
                 rows(verdict.tables().get(3)).subList(1, 3));
         assertEquals(
-                List.of(Map.of("node", 1, "mode", "kill", "at", "1970-01-01T00:00:00.500Z", "until", "1970-01-01T00:00:02Z", "anomalies", 2L),
+                List.of(
+                        Map.of(
+                                "node",
+                                1,
+                                "mode",
+                                "kill",
+                                "at",
+                                "1970-01-01T00:00:00.500Z",
+                                "until",
+                                "1970-01-01T00:00:02Z",
+                                "anomalies",
+                                2L),
                         Map.of("node", 2, "mode", "pause", "at", "1970-01-01T00:00:02.250Z", "anomalies", 1L)),
                 json(verdict, "faults").get(0));
     }
@@ -87,7 +113,9 @@ class DeliveryReportTest extends LedgerFixture {
 
         assertEquals(List.of(List.of("duplicates")), json(verdict, "permitted"));
         assertEquals(List.of(new Diagnosis(AnomalyCause.LEADER_ONLY_ACKS, 1)), verdict.reasonsOfFailure());
-        assertEquals(List.of(true, false), verdict.reasons().stream().map(Diagnosis::explainsLoss).toList());
+        assertEquals(
+                List.of(true, false),
+                verdict.reasons().stream().map(Diagnosis::explainsLoss).toList());
         assertContains("Set acks=all.", verdict.explanation(Anomaly.LOST));
         assertContains("Set enable.idempotence=true", verdict.explanation(Anomaly.DUPLICATE));
         assertFalse(verdict.explanation(Anomaly.DUPLICATE).contains("Set acks=all."));
@@ -102,7 +130,9 @@ class DeliveryReportTest extends LedgerFixture {
         DeliveryVerdict verdict = expect("fail", "LOST", 1, "INCONSISTENT", 1);
 
         assertContains("Set acks=all.", verdict.explanation(Anomaly.INCONSISTENT));
-        assertContains("cause=leader-alone, of=lost, records=1", json(verdict, "reasons").toString());
+        assertContains(
+                "cause=leader-alone, of=lost, records=1",
+                json(verdict, "reasons").toString());
         assertContains("The producer used acks=1", verdict.reasons().get(0).describeWithoutCount(Diagnosis.ENGLISH));
         assertFalse(verdict.fields().asMap().containsKey("permitted"));
     }
@@ -116,15 +146,21 @@ class DeliveryReportTest extends LedgerFixture {
 
         assertEquals(List.of(2L, 1L, 1L), json(verdict, "indeterminate", "failed", "unknown"));
         assertEquals(
-                List.of("The ledger has no entry for 1 record in the topic.",
-                        "The topic doesn't contain 2 unacknowledged records. Only acknowledged records can count as lost."),
+                List.of(
+                        "The ledger has no entry for 1 record in the topic.",
+                        "The topic doesn't contain 2 unacknowledged records. Only acknowledged records can count as"
+                                + " lost."),
                 verdict.remarks());
         assertTrue(rows(verdict.tables().get(0)).contains("not in the ledger|1"));
     }
 
     @Test
     void mentionsDeletedAndEqualRecords() throws Exception {
-        load(client(1, "t", "all"), batch(1, 1, "'offset':0", "a", "b", "b"), "{'deleted':1,'topic':'t','partition':0}", end(1, 3));
+        load(
+                client(1, "t", "all"),
+                batch(1, 1, "'offset':0", "a", "b", "b"),
+                "{'deleted':1,'topic':'t','partition':0}",
+                end(1, 3));
         readKeys(checker, 1, "a", "b", "b");
 
         DeliveryVerdict verdict = expect("pass");
@@ -132,7 +168,11 @@ class DeliveryReportTest extends LedgerFixture {
         String equal = "1 record was written more than once, with the same key and value";
         assertEquals("the check found no loss in t (3 acknowledged records)", verdict.headline());
         assertEquals(List.of(equal), verdict.notices());
-        assertEquals(List.of(equal + ". The check can't tell whether the program meant to repeat them.", "A client deleted 1 acknowledged record."), verdict.remarks());
+        assertEquals(
+                List.of(
+                        equal + ". The check can't tell whether the program meant to repeat them.",
+                        "A client deleted 1 acknowledged record."),
+                verdict.remarks());
         assertContains("; a client deleted 1 acknowledged record", verdict.sentence());
         assertTrue(rows(verdict.tables().get(0)).contains("deleted by a program itself|1"));
         assertEquals("The client uses this configuration: acks=all, not idempotent.", verdict.limits());
@@ -140,8 +180,13 @@ class DeliveryReportTest extends LedgerFixture {
 
     @Test
     void warnsAboutWeakSettingsEvenIfTheCheckPasses() throws Exception {
-        load(with(client(1, "t", "1"), "'topicMadeByAsking':true"), client(2, "t", "0"),
-                batch(1, 1, "'offset':0", "a"), batch(2, 1, NO_RESPONSE, "b", "c"), end(1, 1), end(2, 2));
+        load(
+                with(client(1, "t", "1"), "'topicMadeByAsking':true"),
+                client(2, "t", "0"),
+                batch(1, 1, "'offset':0", "a"),
+                batch(2, 1, NO_RESPONSE, "b", "c"),
+                end(1, 1),
+                end(2, 2));
         readKeys(checker, 0, "a");
 
         DeliveryVerdict verdict = expect("pass");
@@ -152,19 +197,27 @@ class DeliveryReportTest extends LedgerFixture {
         assertContains("With acks=1, records that haven't been replicated", verdict.limits());
         assertContains("Topic t didn't exist", verdict.limits());
         assertEquals(
-                List.of(Map.of("software", "", "acks", "1", "idempotent", false), Map.of("software", "", "acks", "0", "idempotent", false)),
+                List.of(
+                        Map.of("software", "", "acks", "1", "idempotent", false),
+                        Map.of("software", "", "acks", "0", "idempotent", false)),
                 json(verdict, "clients").get(0));
     }
 
     @Test
     void namesTheAcksOfTheClientThatLostRecords() {
-        assertEquals(Optional.of("all"), PlantedVerdicts.witnessed("t", Map.of("1", 0L, "all", 3L)).acks());
+        assertEquals(
+                Optional.of("all"),
+                PlantedVerdicts.witnessed("t", Map.of("1", 0L, "all", 3L)).acks());
     }
 
     @Test
     void anAbortedTransactionIsNotARejectedWrite() throws Exception {
-        load(client(1, "t", "all"), batch(1, 1, "'offset':0", "a"), batch(1, 2, REJECTED, "b", "c"),
-                batch(1, 4, "'outcome':'failed','error':'TRANSACTION_ABORTABLE'", "d"), end(1, 4));
+        load(
+                client(1, "t", "all"),
+                batch(1, 1, "'offset':0", "a"),
+                batch(1, 2, REJECTED, "b", "c"),
+                batch(1, 4, "'outcome':'failed','error':'TRANSACTION_ABORTABLE'", "d"),
+                end(1, 4));
         readKeys(checker, 0, "a");
 
         DeliveryVerdict verdict = expect("pass");

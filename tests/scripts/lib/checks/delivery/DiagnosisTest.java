@@ -15,7 +15,8 @@ class DiagnosisTest {
     void readsTheFieldsThatItWrote() {
         for (AnomalyCause cause : AnomalyCause.values()) {
             Diagnosis diagnosis = new Diagnosis(cause, 7);
-            EventFields stored = Diagnosis.fields(List.of(diagnosis), Diagnosis.ENGLISH).get(0);
+            EventFields stored =
+                    Diagnosis.fields(List.of(diagnosis), Diagnosis.ENGLISH).get(0);
 
             assertEquals(Optional.of(diagnosis), Diagnosis.parse(new Event(stored.asMap())));
         }
@@ -30,11 +31,15 @@ class DiagnosisTest {
     void explainsDuplicatesOnlyIfTheIdempotenceSettingIsKnown() {
         assertEquals(List.of(), causesOfDuplicates(null));
         assertEquals(List.of(AnomalyCause.RETRIED), causesOfDuplicates(new ClientSettings("", "all", false)));
-        assertEquals(List.of(AnomalyCause.DESPITE_IDEMPOTENCE), causesOfDuplicates(new ClientSettings("", "all", true)));
+        assertEquals(
+                List.of(AnomalyCause.DESPITE_IDEMPOTENCE), causesOfDuplicates(new ClientSettings("", "all", true)));
     }
 
     private static List<AnomalyCause> causesOfDuplicates(ClientSettings client) {
-        Evidence producer = new Evidence("all", client, Map.of(Anomaly.DUPLICATE, 2L), Evidence.Unacknowledged.NONE, 0, PowerLoss.HARMLESS);
-        return Diagnosis.diagnose(List.of(producer)).stream().map(Diagnosis::cause).toList();
+        Evidence producer = new Evidence(
+                "all", client, Map.of(Anomaly.DUPLICATE, 2L), Evidence.Unacknowledged.NONE, 0, PowerLoss.HARMLESS);
+        return Diagnosis.diagnose(List.of(producer)).stream()
+                .map(Diagnosis::cause)
+                .toList();
     }
 }

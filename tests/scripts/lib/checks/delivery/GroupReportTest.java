@@ -18,7 +18,8 @@ class GroupReportTest extends LedgerFixture {
 
     @Test
     void passesWithoutANoticeAboutRedeliveries() throws Exception {
-        ConsumerVerdict verdict = group(delivered("t", 2, 5), delivered("t", 4, 5), committed("t", 2, 5)).verdict();
+        ConsumerVerdict verdict = group(delivered("t", 2, 5), delivered("t", 4, 5), committed("t", 2, 5))
+                .verdict();
 
         assertEquals("group g received every record that it committed in t (3 committed offsets)", verdict.headline());
         assertContains("group g committed 3 offsets in t; it received every record", verdict.sentence());
@@ -26,7 +27,9 @@ class GroupReportTest extends LedgerFixture {
         assertEquals(1, verdict.limits().lines().count());
         assertEquals(List.of(List.of("c"), 1L), json(verdict, "clients", "deliveredTwice"));
         assertEquals(
-                List.of("PARTITION|FROM|COMMITTED|SKIPPED|AHEAD OF THE LOG|EXPIRED|DELIVERED MORE THAN ONCE", "0|2|5|0|0|0|1"),
+                List.of(
+                        "PARTITION|FROM|COMMITTED|SKIPPED|AHEAD OF THE LOG|EXPIRED|DELIVERED MORE THAN ONCE",
+                        "0|2|5|0|0|0|1"),
                 rows(verdict.tables().get(0)));
     }
 
@@ -61,13 +64,19 @@ class GroupReportTest extends LedgerFixture {
 
     @ParameterizedTest
     @CsvSource({"true, fail, 2, 0, 3", "false, pass, 0, 2, 1"})
-    void recordsBeforeTheStartAreSkippedOnlyInAnAddedPartition(boolean isAdded, String result, long skipped, long neverRead, long commits) throws Exception {
-        CommitChecker check = group("{'group':'g','topic':'t','partition':0,'began':2,'added':" + isAdded + "}", delivered("t", 2, 3), committed("t", 2, 3));
+    void recordsBeforeTheStartAreSkippedOnlyInAnAddedPartition(
+            boolean isAdded, String result, long skipped, long neverRead, long commits) throws Exception {
+        CommitChecker check = group(
+                "{'group':'g','topic':'t','partition':0,'began':2,'added':" + isAdded + "}",
+                delivered("t", 2, 3),
+                committed("t", 2, 3));
         assertTrue(check.needsLog());
 
         readKeys(check, 0, "a", "b", "c");
 
-        assertEquals(List.of(result, skipped, neverRead, commits), json(check.verdict(), "verdict", "skipped", "neverRead", "committed"));
+        assertEquals(
+                List.of(result, skipped, neverRead, commits),
+                json(check.verdict(), "verdict", "skipped", "neverRead", "committed"));
     }
 
     @Test
@@ -80,14 +89,15 @@ class GroupReportTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "{'consumer':1,'topic':'t','partition':0,'delivered':[3,2]}",
-        "{'consumer':1,'topic':'t','partition':0,'delivered':[-1,2]}",
-        "{'consumer':1,'topic':'t','delivered':[0,2]}",
-        "{'consumer':0,'topic':'t','partition':0,'delivered':[0,2]}",
-        "{'consumer':2,'topic':'t','partition':0,'delivered':[0,2]}",
-        "{'group':'g','topic':'t','partition':0,'committed':[1]}"
-    })
+    @ValueSource(
+            strings = {
+                "{'consumer':1,'topic':'t','partition':0,'delivered':[3,2]}",
+                "{'consumer':1,'topic':'t','partition':0,'delivered':[-1,2]}",
+                "{'consumer':1,'topic':'t','delivered':[0,2]}",
+                "{'consumer':0,'topic':'t','partition':0,'delivered':[0,2]}",
+                "{'consumer':2,'topic':'t','partition':0,'delivered':[0,2]}",
+                "{'group':'g','topic':'t','partition':0,'committed':[1]}"
+            })
     void aMalformedLineMakesSkippedRecordsInconclusive(String line) throws Exception {
         CommitChecker check = group(delivered("t", 0, 1), committed("t", 0, 2), line);
         readKeys(check, 0, "a", "b");
@@ -99,20 +109,29 @@ class GroupReportTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "{'consumer':1,'topic':'t','partition':0,'delivered':[2,2]}",
-        "{'consumer':1,'streams':'g'}",
-        "{'consumer':1,'unchecked':'reset','subject':'h'}",
-        "{'group':'g','topic':'t','partition':0,'resumed':[0]}",
-        "{'group':'g','topic':'t','partition':0,'began':0}"
-    })
+    @ValueSource(
+            strings = {
+                "{'consumer':1,'topic':'t','partition':0,'delivered':[2,2]}",
+                "{'consumer':1,'streams':'g'}",
+                "{'consumer':1,'unchecked':'reset','subject':'h'}",
+                "{'group':'g','topic':'t','partition':0,'resumed':[0]}",
+                "{'group':'g','topic':'t','partition':0,'began':0}"
+            })
     void otherValidLinesDoNotAffectTheVerdict(String line) throws Exception {
-        assertEquals("pass", group(delivered("t", 0, 2), committed("t", 0, 2), line).verdict().verdict());
+        assertEquals(
+                "pass",
+                group(delivered("t", 0, 2), committed("t", 0, 2), line)
+                        .verdict()
+                        .verdict());
     }
 
     @Test
     void anAppendedLedgerDoesNotFinishThePreviousOne() throws Exception {
-        assertContains("is unfinished", group(delivered("t", 0, 2), committed("t", 0, 2), CONSUMER).verdict().sentence());
+        assertContains(
+                "is unfinished",
+                group(delivered("t", 0, 2), committed("t", 0, 2), CONSUMER)
+                        .verdict()
+                        .sentence());
     }
 
     @Test

@@ -46,8 +46,12 @@ class InconclusiveDeliveryTest extends LedgerFixture {
 
     @ParameterizedTest
     @CsvSource({"b, false, pass, 0", "a, false, incomplete, 1", "a, true, fail, 0"})
-    void exactlyOnceIsInconclusiveOnlyForUnexplainedRepeats(String secondKey, boolean wasRedelivered, String result, long equal) throws Exception {
-        load(with(client(1, "t", "all"), "'guarantee':'exactly-once'"), batch(1, 1, "'offset':0", "a", secondKey), end(1, 2));
+    void exactlyOnceIsInconclusiveOnlyForUnexplainedRepeats(
+            String secondKey, boolean wasRedelivered, String result, long equal) throws Exception {
+        load(
+                with(client(1, "t", "all"), "'guarantee':'exactly-once'"),
+                batch(1, 1, "'offset':0", "a", secondKey),
+                end(1, 2));
         checker.hasRedeliveredInput = wasRedelivered;
 
         readKeys(checker, 0, "a", secondKey);

@@ -23,18 +23,19 @@ class LedgerLinesTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "{'seq':0,'partition':0,'offset':0,'at':1,'latencyUs':1}",
-        "{'seq':2147483647,'partition':0,'offset':0,'at':1,'latencyUs':1}",
-        "{'seq':1,'partition':-1,'offset':0,'at':1,'latencyUs':1}",
-        "{'seq':1,'partition':1000001,'offset':0,'at':1,'latencyUs':1}",
-        "{'seq':1,'partition':0,'offset':-1,'at':1,'latencyUs':1}",
-        "{'seq':1,'partition':0,'offset':,'at':1,'latencyUs':1}",
-        "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1,'by':0}",
-        "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1,'by':2}",
-        "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1",
-        "{'seq':1,'outcome':'maybe'}"
-    })
+    @ValueSource(
+            strings = {
+                "{'seq':0,'partition':0,'offset':0,'at':1,'latencyUs':1}",
+                "{'seq':2147483647,'partition':0,'offset':0,'at':1,'latencyUs':1}",
+                "{'seq':1,'partition':-1,'offset':0,'at':1,'latencyUs':1}",
+                "{'seq':1,'partition':1000001,'offset':0,'at':1,'latencyUs':1}",
+                "{'seq':1,'partition':0,'offset':-1,'at':1,'latencyUs':1}",
+                "{'seq':1,'partition':0,'offset':,'at':1,'latencyUs':1}",
+                "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1,'by':0}",
+                "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1,'by':2}",
+                "{'seq':1,'partition':0,'offset':0,'at':1,'latencyUs':1",
+                "{'seq':1,'outcome':'maybe'}"
+            })
     void aMalformedLineAcknowledgesNothing(String line) throws Exception {
         ProducerLedger ledger = read(HEAD, line, end(1, 1));
 
@@ -43,19 +44,28 @@ class LedgerLinesTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource(quoteCharacter = '"', value = {"'seq':1, 'seq':0", "'partition':0, 'partition':-1", "'records':', 'records':'?", "'at', 'ta'"})
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"'seq':1, 'seq':0", "'partition':0, 'partition':-1", "'records':', 'records':'?", "'at', 'ta'"})
     void aMalformedBatchAcknowledgesNothing(String valid, String malformed) throws Exception {
-        ProducerLedger ledger = read(client(1, "t", "all"), batch(1, 1, "'offset':0", "a").replace(valid, malformed));
+        ProducerLedger ledger =
+                read(client(1, "t", "all"), batch(1, 1, "'offset':0", "a").replace(valid, malformed));
 
         assertTrue(ledger.acknowledged.isEmpty());
         assertContains("contains 1 malformed line and is unfinished", ledger.truncated);
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
-        "'at':1909000,'latencyUs':1 | 1909", "'at':1909000 | 1909", "'ts':'1970-01-01T00:00:01.909Z' | 1909",
-        "'ts':'garbage','at':1909000 | 1909", "'attempt':1 | -1"
-    })
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'at':1909000,'latencyUs':1 | 1909",
+                "'at':1909000 | 1909",
+                "'ts':'1970-01-01T00:00:01.909Z' | 1909",
+                "'ts':'garbage','at':1909000 | 1909",
+                "'attempt':1 | -1"
+            })
     void readsTheTimeInEveryFormat(String fields, long timeMs) throws Exception {
         ProducerLedger ledger = read(HEAD, with("{'seq':90,'partition':2,'offset':9876543210}", fields));
 
@@ -88,9 +98,16 @@ class LedgerLinesTest extends LedgerFixture {
 
     @Test
     void numbersTheClientsOfAnAppendedWitnessLedgerFromOne() throws Exception {
-        load(client(1, "t", "all"), batch(1, 1, "'offset':0", "a"),
-                client(2, "t", "all"), batch(2, 1, "'offset':1", "b"), end(1, 1), end(2, 1),
-                client(1, "t", "all").replace("'r'", "'later'"), batch(1, 1, "'offset':2", "c"), end(1, 1));
+        load(
+                client(1, "t", "all"),
+                batch(1, 1, "'offset':0", "a"),
+                client(2, "t", "all"),
+                batch(2, 1, "'offset':1", "b"),
+                end(1, 1),
+                end(2, 1),
+                client(1, "t", "all").replace("'r'", "'later'"),
+                batch(1, 1, "'offset':2", "c"),
+                end(1, 1));
 
         readKeys(checker, 0, "a", "b", "c");
 
@@ -107,7 +124,15 @@ class LedgerLinesTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"90, 90", "2147483646, 2147483646", "2147483647, -1", "18446744073709551617, -1", "01, -1", "1a, -1", "'', -1"})
+    @CsvSource({
+        "90, 90",
+        "2147483646, 2147483646",
+        "2147483647, -1",
+        "18446744073709551617, -1",
+        "01, -1",
+        "1a, -1",
+        "'', -1"
+    })
     void acceptsOnlyTheKeysThatAProducerCanWrite(String suffix, int sequence) {
         ProducerLedger ledger = written(true);
         byte[] key = ("run/p/" + suffix).getBytes(UTF_8);

@@ -31,7 +31,8 @@ class LoadReportTest extends LedgerFixture {
 
         assertTrue(check.producersEnded());
         assertEquals(4, check.endOf(0, 5));
-        assertEquals(List.of("pass", 2L, 4L, 6L, 3L), json(verdict, "verdict", "found", "failed", "unresolved", "read"));
+        assertEquals(
+                List.of("pass", 2L, 4L, 6L, 3L), json(verdict, "verdict", "found", "failed", "unresolved", "read"));
         assertEquals("the check found all of the load test's 2 acknowledged records in t", verdict.headline());
         assertEquals("t contains 2 of 2 acknowledged records from the perf runs a, b", verdict.sentence());
         assertFalse(verdict.fields().asMap().containsKey("reasons"));
@@ -56,8 +57,12 @@ class LoadReportTest extends LedgerFixture {
 
         assertEquals("t lost 3 of the load test's 4 acknowledged records", verdict.headline());
         assertContains("3 acknowledged records were lost. With acks=1", verdict.limits());
-        assertEquals(List.of("PARTITION|ACKNOWLEDGED|READ|LOST|INCONSISTENT", "0|4|1|2|1"), rows(verdict.tables().get(0)));
-        assertContains("A range of lost records starts at offset 1 of partition 0.", verdict.tables().get(1));
+        assertEquals(
+                List.of("PARTITION|ACKNOWLEDGED|READ|LOST|INCONSISTENT", "0|4|1|2|1"),
+                rows(verdict.tables().get(0)));
+        assertContains(
+                "A range of lost records starts at offset 1 of partition 0.",
+                verdict.tables().get(1));
     }
 
     @Test
@@ -84,6 +89,7 @@ class LoadReportTest extends LedgerFixture {
     void findsTheEndOfEachPartitionInRangesOfAnyOrder() throws Exception {
         File file = ledger(loadRun("a", "t", 5, 2), loadRun("b", "t", 0, 3), loadRun("c", "u", 0, 1));
 
-        assertEquals(Map.of(new TopicPartition("t", 0), 7L, new TopicPartition("u", 0), 1L), LoadLedger.endOffsets(file));
+        assertEquals(
+                Map.of(new TopicPartition("t", 0), 7L, new TopicPartition("u", 0), 1L), LoadLedger.endOffsets(file));
     }
 }

@@ -166,7 +166,10 @@ class MaskedOutputTest {
         Path events = directory.resolve("events.jsonl");
         StringWriter err = new StringWriter();
         Cli.Common command = Connection.of(
-                "lab", new PrintWriter(err), event -> {}, List.of("--bootstrap-server=127.0.0.1:1", "--command-config=" + file, "--events=" + events));
+                "lab",
+                new PrintWriter(err),
+                event -> {},
+                List.of("--bootstrap-server=127.0.0.1:1", "--command-config=" + file, "--events=" + events));
         Cli.Common step = command.forStep("perf", new PrintWriter(err), event -> {});
         step.clients();
 

@@ -24,7 +24,8 @@ class EarlyJudgementTest {
         out dlq | feed 1; dlq a | false | false
         """)
     void aRunThatCannotPassNeedsNoFaults(String options, String script, boolean isUniform, boolean isHopeless) {
-        assertEquals(isHopeless, Judgement.isHopeless(history(options, script), Judgement.FamilyChecks.of(), isUniform));
+        assertEquals(
+                isHopeless, Judgement.isHopeless(history(options, script), Judgement.FamilyChecks.of(), isUniform));
     }
 
     @ParameterizedTest
@@ -60,7 +61,9 @@ class EarlyJudgementTest {
     void onlyTheRowWithTheLossFails() {
         Judgement judgement = judge("out", "feed 1; out a / feed 1 / feed 1; out c");
 
-        assertEquals(List.of(false, true, false), judgement.history.periods().stream().map(judgement::isFailing).toList());
+        assertEquals(
+                List.of(false, true, false),
+                judgement.history.periods().stream().map(judgement::isFailing).toList());
     }
 
     @Test

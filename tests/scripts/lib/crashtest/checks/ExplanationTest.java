@@ -37,9 +37,18 @@ class ExplanationTest {
                 story(3, "B", Optional.of("POST"), Mechanism.HALF_DONE, Mechanism.IGNORED_FAILURE),
                 story(4, "A", Optional.of("INSERT"), Mechanism.EARLY_COMMIT));
 
-        assertEquals(List.of("Fault 4: Lost. A", "Fault 3: Lost. B", "Lost. C", "Lost. D", "No fault: E"), found.stream().map(Explanation::summary).toList());
-        assertEquals(List.of(true, false, true, false, false), found.stream().map(Explanation::isProved).toList());
-        assertEquals(List.of("C"), found.stream().filter(finding -> finding.log().isPresent()).map(Explanation::conclusion).toList());
+        assertEquals(
+                List.of("Fault 4: Lost. A", "Fault 3: Lost. B", "Lost. C", "Lost. D", "No fault: E"),
+                found.stream().map(Explanation::summary).toList());
+        assertEquals(
+                List.of(true, false, true, false, false),
+                found.stream().map(Explanation::isProved).toList());
+        assertEquals(
+                List.of("C"),
+                found.stream()
+                        .filter(finding -> finding.log().isPresent())
+                        .map(Explanation::conclusion)
+                        .toList());
     }
 
     @ParameterizedTest
@@ -49,7 +58,9 @@ class ExplanationTest {
         UNSEEN | B | false
         """)
     void storiesWithAnUnknownCauseMustAlsoAgreeInTheirText(Mechanism mechanism, String text, boolean isShared) {
-        Explanation first = group(story(1, "A", Optional.empty(), mechanism), story(2, text, Optional.empty(), mechanism)).get(0);
+        Explanation first = group(
+                        story(1, "A", Optional.empty(), mechanism), story(2, text, Optional.empty(), mechanism))
+                .get(0);
 
         assertEquals(isShared ? Set.of("Fault 1", "Fault 2") : Set.of("Fault 1"), first.rows());
         assertEquals(isShared ? List.of("row 2") : List.of(), first.sameStory());
@@ -57,8 +68,13 @@ class ExplanationTest {
 
     @Test
     void causesThatDifferOnlyInNumbersAreOneFinding() {
-        List<Explanation> found = group(new Finding.Cause(1, "Evicted once."), new Finding.Cause(2, "Stalled."), new Finding.Cause(3, "Evicted 3 times."));
+        List<Explanation> found = group(
+                new Finding.Cause(1, "Evicted once."),
+                new Finding.Cause(2, "Stalled."),
+                new Finding.Cause(3, "Evicted 3 times."));
 
-        assertEquals(List.of(Set.of("Fault 1", "Fault 3"), Set.of("Fault 2")), found.stream().map(Explanation::rows).toList());
+        assertEquals(
+                List.of(Set.of("Fault 1", "Fault 3"), Set.of("Fault 2")),
+                found.stream().map(Explanation::rows).toList());
     }
 }

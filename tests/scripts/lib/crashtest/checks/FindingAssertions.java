@@ -18,10 +18,12 @@ final class FindingAssertions {
 
     /** If any kinds are given, the findings of other kinds are ignored. */
     static void assertFindings(String expected, List<? extends Finding> findings, Class<?>... kinds) {
-        assertTexts(expected, findings.stream()
-                .filter(finding -> kinds.length == 0 || List.of(kinds).contains(finding.getClass()))
-                .map(FindingAssertions::describe)
-                .toList());
+        assertTexts(
+                expected,
+                findings.stream()
+                        .filter(finding -> kinds.length == 0 || List.of(kinds).contains(finding.getClass()))
+                        .map(FindingAssertions::describe)
+                        .toList());
     }
 
     /** An empty cell is null, and requires an empty list. */
@@ -31,7 +33,8 @@ final class FindingAssertions {
 
         assertEquals(patterns.size(), texts.size(), message);
         for (int index = 0; index < texts.size(); index++) {
-            assertTrue(texts.get(index).matches(Pattern.quote(patterns.get(index)).replace("*", "\\E.*\\Q")), message);
+            assertTrue(
+                    texts.get(index).matches(Pattern.quote(patterns.get(index)).replace("*", "\\E.*\\Q")), message);
         }
     }
 
@@ -43,7 +46,8 @@ final class FindingAssertions {
         } else if (finding instanceof Finding.Field field) {
             return field.name() + "=" + (field.value() instanceof EventFields fields ? fields.asMap() : field.value());
         } else if (finding instanceof Warning warning) {
-            return warning.kind() + " " + warning.records() + ": " + warning.explanation().summary();
+            return warning.kind() + " " + warning.records() + ": "
+                    + warning.explanation().summary();
         }
         return finding.toString();
     }

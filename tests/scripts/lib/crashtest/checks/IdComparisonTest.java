@@ -48,7 +48,11 @@ class IdComparisonTest {
         sink b c | records={arrived=2, lost=1} & vanished=1
         """)
     void theLastReadOfTheSinkCanOnlyAddRecords(String steps, String expected) {
-        assertFindings(expected, IdCheck.check(history("sink", "feed 1; sink a / feed 2; " + steps)), Finding.Field.class, Finding.Note.class);
+        assertFindings(
+                expected,
+                IdCheck.check(history("sink", "feed 1; sink a / feed 2; " + steps)),
+                Finding.Field.class,
+                Finding.Note.class);
     }
 
     @ParameterizedTest
@@ -62,7 +66,8 @@ class IdComparisonTest {
         sink out | out b b | sink a b | Failure [1]: 1 duplicate *
         sink out | out b b | sink a | Failure [1]: 1 of 2 input records didn't reach both *
         """)
-    void aDuplicateFailsTheRowInWhichItAppeared(String options, String secondPeriod, String thirdPeriod, String expected) {
+    void aDuplicateFailsTheRowInWhichItAppeared(
+            String options, String secondPeriod, String thirdPeriod, String expected) {
         String start = options.equals("sink") ? "sink a" : "sink a; out a; mirrored";
         String script = "feed 1; " + start + " / feed 1; " + secondPeriod + " / feed 0; " + thirdPeriod;
 

@@ -30,7 +30,12 @@ class KeyOrderTest {
         sink | feed 2; sink a b; sink-order a b |
         """)
     void onlyOrderedRecordsCanBeOutOfOrder(String options, String script, String expected) {
-        assertFindings(expected, OrderCheck.check(history(options + " one-key", script)), Finding.Failure.class, Finding.Doubt.class, Finding.RowNote.class);
+        assertFindings(
+                expected,
+                OrderCheck.check(history(options + " one-key", script)),
+                Finding.Failure.class,
+                Finding.Doubt.class,
+                Finding.RowNote.class);
     }
 
     @ParameterizedTest
@@ -41,7 +46,8 @@ class KeyOrderTest {
         sink one-key | feed 3; sink-order b a c | Cause*must print the rows in the order*
         """)
     void adviceDependsOnTheOptions(String options, String script, String expected) {
-        assertFindings(expected, OrderCheck.check(history(options, script)), Finding.Cause.class, Finding.Untested.class);
+        assertFindings(
+                expected, OrderCheck.check(history(options, script)), Finding.Cause.class, Finding.Untested.class);
     }
 
     @ParameterizedTest
@@ -56,14 +62,19 @@ class KeyOrderTest {
         OrderCheck.Misplaced misplaced = OrderCheck.findMisplaced(history);
 
         assertTexts(late, misplaced.late().stream().map(history.inputs::id).toList());
-        assertTexts(repeatedLast, misplaced.repeatedLast().stream().map(history.inputs::id).toList());
+        assertTexts(
+                repeatedLast,
+                misplaced.repeatedLast().stream().map(history.inputs::id).toList());
     }
 
     @Test
     void aKeyInSeveralPartitionsHasNoOrder() {
-        PlantedHistory planted = new PlantedHistory(Compare.IDS, "out").withKeys(1).periods(2, "a b", "c");
+        PlantedHistory planted =
+                new PlantedHistory(Compare.IDS, "out").withKeys(1).periods(2, "a b", "c");
         planted.add(new Entry.Output(false, "out", 1, 0, 3, "d", Optional.of("v")));
 
-        assertTexts("INCOMPLETE: The records of key-0 in out are in several partitions*", List.of(planted.judge().text("text")));
+        assertTexts(
+                "INCOMPLETE: The records of key-0 in out are in several partitions*",
+                List.of(planted.judge().text("text")));
     }
 }

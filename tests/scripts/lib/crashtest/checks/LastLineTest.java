@@ -31,7 +31,9 @@ class LastLineTest {
     @Test
     void anAbortedReferenceRunGivesItsReason() {
         History run = history("out records", "feed 1; out a");
-        History compared = new History(visitor -> run.replay((entry, period) -> visitor.accept(entry)), List.of(abortedBy("A companion exited.")));
+        History compared = new History(
+                visitor -> run.replay((entry, period) -> visitor.accept(entry)),
+                List.of(abortedBy("A companion exited.")));
 
         assertLastLine("INCOMPLETE: A run without faults didn't finish. A companion exited.", Families.judge(compared));
     }
@@ -40,21 +42,27 @@ class LastLineTest {
     void aLossComesBeforeAnUnmetExpectation() {
         planted.feed(1).drain().add(new Entry.Expectation("met", true)).add(new Entry.Expectation("unmet", false));
 
-        assertTexts("1 of 2 input records * & *'unmet' wasn't met.", Families.judge(abortedBy("Failed.")).failures());
+        assertTexts(
+                "1 of 2 input records * & *'unmet' wasn't met.",
+                Families.judge(abortedBy("Failed.")).failures());
     }
 
     @Test
     void aPassCountsEveryFaultOfAStep() {
         Judgement.FamilyChecks family = Judgement.FamilyChecks.of(run -> List.of(new Finding.FurtherFaults(4)));
 
-        assertLastLine("PASS: * despite 5 faults, *", new Judgement(history("out", "feed 1; out a / feed 1; out b"), family));
+        assertLastLine(
+                "PASS: * despite 5 faults, *", new Judgement(history("out", "feed 1; out a / feed 1; out b"), family));
     }
 
     @Test
     void connectionsToAnotherClusterAreReported() {
         planted.add(new Entry.Connections(true, List.of("db:5432"), Optional.of("kafka:9092")));
 
-        assertFindings("addresses=[db:5432] & foreignCluster=kafka:9092", new CoverageCheck().check(abortedBy("Failed.")), Finding.Field.class);
+        assertFindings(
+                "addresses=[db:5432] & foreignCluster=kafka:9092",
+                new CoverageCheck().check(abortedBy("Failed.")),
+                Finding.Field.class);
     }
 
     @Test

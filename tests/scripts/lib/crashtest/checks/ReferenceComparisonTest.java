@@ -39,7 +39,8 @@ class ReferenceComparisonTest {
         final-values | a=2 | 2 | false
         """)
     void onlyADifferenceNeedsASecondReferenceRun(String compare, String output, int references, boolean isNeeded) {
-        String[] scripts = Stream.generate(() -> periods("a=1")).limit(references).toArray(String[]::new);
+        String[] scripts =
+                Stream.generate(() -> periods("a=1")).limit(references).toArray(String[]::new);
 
         assertEquals(isNeeded, ReferenceCheck.needsReference(history("out " + compare, periods(output), scripts)));
     }
@@ -70,7 +71,12 @@ class ReferenceComparisonTest {
     void eachDifferenceFailsItsOwnRow(String options, String output, String reference, String expected) {
         History history = history("out " + options, periods(output), periods(reference), periods(reference));
 
-        assertFindings(expected, new ReferenceCheck().check(history).stream().filter(finding -> !(finding instanceof Finding.Counts)).toList());
+        assertFindings(
+                expected,
+                new ReferenceCheck()
+                        .check(history).stream()
+                                .filter(finding -> !(finding instanceof Finding.Counts))
+                                .toList());
     }
 
     @ParameterizedTest
@@ -87,7 +93,9 @@ class ReferenceComparisonTest {
 
     @Test
     void rowsAreNotComparedIfEvenTheReferenceRunsDifferInTiming() {
-        assertLastLine("PASS: *", judge("out records settled", periods("a x x / b"), periods("a x / b x"), periods("a / b x x")));
+        assertLastLine(
+                "PASS: *",
+                judge("out records settled", periods("a x x / b"), periods("a x / b x"), periods("a / b x x")));
     }
 
     @ParameterizedTest
@@ -103,7 +111,12 @@ class ReferenceComparisonTest {
         String reference = "feed 1; sink a:1 / feed 1; sink a:1 b:2";
         History history = history("sink " + compare, "feed 1; sink a:1 / feed 1; " + steps, reference, reference);
 
-        assertFindings(expected, new ReferenceCheck().check(history), Finding.Failure.class, Finding.Doubt.class, Finding.Note.class);
+        assertFindings(
+                expected,
+                new ReferenceCheck().check(history),
+                Finding.Failure.class,
+                Finding.Doubt.class,
+                Finding.Note.class);
     }
 
     @Test
@@ -111,14 +124,20 @@ class ReferenceComparisonTest {
         String reference = periods("a / b / c");
         History history = history("out records", reference + "; kafka-loses b", reference, reference);
 
-        assertFindings("Failure [1]: The output lacks 1 * & Note*Kafka lost 1 output record *", new ReferenceCheck().check(history), Finding.Failure.class, Finding.Note.class);
+        assertFindings(
+                "Failure [1]: The output lacks 1 * & Note*Kafka lost 1 output record *",
+                new ReferenceCheck().check(history),
+                Finding.Failure.class,
+                Finding.Note.class);
     }
 
     @Test
     void aRereadRecordKeepsTheRowInWhichItFirstAppeared() {
         List<Integer> rows = new ArrayList<>();
 
-        TopicOutput.forEach(history("out", periods("a / b b / c / d") + " / feed 0; kafka-loses c"), (record, row) -> rows.add(row));
+        TopicOutput.forEach(
+                history("out", periods("a / b b / c / d") + " / feed 0; kafka-loses c"),
+                (record, row) -> rows.add(row));
 
         assertEquals(List.of(0, 1, 1, 3), rows);
     }
@@ -138,17 +157,28 @@ class ReferenceComparisonTest {
 
     @Test
     void aRecordThatOnlyTheLastReadFindsBelongsToTheLastRow() {
-        PlantedHistory planted = new PlantedHistory(Compare.IDS, "out").periods(1, "a", "b").feed(0).drain();
-        planted.add(new Entry.Output(true, "out", 0, 2, 1, "b", Optional.of("v"))).add(new Entry.Reread(Map.of("out-0", 2L)));
+        PlantedHistory planted = new PlantedHistory(Compare.IDS, "out")
+                .periods(1, "a", "b")
+                .feed(0)
+                .drain();
+        planted.add(new Entry.Output(true, "out", 0, 2, 1, "b", Optional.of("v")))
+                .add(new Entry.Reread(Map.of("out-0", 2L)));
 
-        assertEquals(List.of(0L, 0L, 1L), planted.judge().objects("faults").stream().map(row -> row.whole("duplicated")).toList());
+        assertEquals(
+                List.of(0L, 0L, 1L),
+                planted.judge().objects("faults").stream()
+                        .map(row -> row.whole("duplicated"))
+                        .toList());
     }
 
     @Test
     void aLossDoesNotFailTheRowOfAnAllowedDuplicate() {
         String reference = periods("a / b x / c");
 
-        assertFindings("Failure [1]: The output lacks 1 *", judge("out records", periods("a / b / c c"), reference, reference).all(Finding.Failure.class));
+        assertFindings(
+                "Failure [1]: The output lacks 1 *",
+                judge("out records", periods("a / b / c c"), reference, reference)
+                        .all(Finding.Failure.class));
     }
 
     @Test

@@ -21,7 +21,9 @@ class RepeatedWorkTest {
         feed 1; out b; commit 2 / feed 0; deliver b; out b |
         """)
     void aWarningCountsOnlyTheProvedRecords(String script, String expected) {
-        assertFindings(expected, judge("out", "feed 1; deliver a; out a; commit 1 / " + script).all(Warning.class));
+        assertFindings(
+                expected,
+                judge("out", "feed 1; deliver a; out a; commit 1 / " + script).all(Warning.class));
     }
 
     @ParameterizedTest
@@ -44,6 +46,7 @@ class RepeatedWorkTest {
         out exactly-once | out b b; evicted | *evicted the application once*
         """)
     void aForbiddenDuplicateHasOneCause(String options, String steps, String expected) {
-        assertFindings(expected, judge(options, "feed 1; out a / feed 1; " + steps).all(Finding.Cause.class));
+        assertFindings(
+                expected, judge(options, "feed 1; out a / feed 1; " + steps).all(Finding.Cause.class));
     }
 }

@@ -80,7 +80,13 @@ class RunRemarksTest {
         out records | reads out; feed 1; out a |
         """)
     void unusualUseOfAnOutputIsReported(String options, String script, String expected) {
-        assertFindings(expected, new DestinationCheck().check(history(options, script)), Finding.Doubt.class, Finding.Note.class, Finding.RowNote.class, Finding.Untested.class);
+        assertFindings(
+                expected,
+                new DestinationCheck().check(history(options, script)),
+                Finding.Doubt.class,
+                Finding.Note.class,
+                Finding.RowNote.class,
+                Finding.Untested.class);
     }
 
     @ParameterizedTest
@@ -103,7 +109,12 @@ class RunRemarksTest {
         History history = history("sink out http", "feed 1; sink a; out a; mirrored / " + steps + "; unanswered b");
         List<Finding> findings = new RequestCheck().check(history);
 
-        assertFindings("Failure [1]: * & Cause*ID b is in the sink, but not in out.* & Row 1: 1 in one output only", findings, Finding.Failure.class, Finding.Cause.class, Finding.RowNote.class);
+        assertFindings(
+                "Failure [1]: * & Cause*ID b is in the sink, but not in out.* & Row 1: 1 in one output only",
+                findings,
+                Finding.Failure.class,
+                Finding.Cause.class,
+                Finding.RowNote.class);
         assertFindings(hint, findings, Finding.Guess.class);
     }
 }

@@ -32,20 +32,23 @@ final class RunScript {
                 .filter(value -> options.contains(value.toString()))
                 .findFirst()
                 .orElse(Compare.IDS);
-        planted = new PlantedHistory(compare, options.stream().filter(OUTPUTS::contains).toArray(String[]::new));
+        planted = new PlantedHistory(
+                compare, options.stream().filter(OUTPUTS::contains).toArray(String[]::new));
 
         Entry.Header plain = (Entry.Header) planted.entries.get(0);
-        planted.entries.set(0, new Entry.Header(
-                plain.format(),
-                compare,
-                options.contains(compare.toString()),
-                options.contains("exactly-once") ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE,
-                plain.outputs(),
-                plain.sink(),
-                options.contains("repeated-ids"),
-                options.contains("short-timeouts"),
-                options.contains("one-key") ? Optional.of(1) : Optional.empty(),
-                options.contains("faultless")));
+        planted.entries.set(
+                0,
+                new Entry.Header(
+                        plain.format(),
+                        compare,
+                        options.contains(compare.toString()),
+                        options.contains("exactly-once") ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE,
+                        plain.outputs(),
+                        plain.sink(),
+                        options.contains("repeated-ids"),
+                        options.contains("short-timeouts"),
+                        options.contains("one-key") ? Optional.of(1) : Optional.empty(),
+                        options.contains("faultless")));
         if (options.contains("http")) {
             planted.overHttp();
         }
@@ -59,7 +62,9 @@ final class RunScript {
 
         return new History(
                 run.planted.entries::forEach,
-                Stream.of(references).map(reference -> history(options, reference)).toList());
+                Stream.of(references)
+                        .map(reference -> history(options, reference))
+                        .toList());
     }
 
     static Judgement judge(String options, String script, String... references) {
@@ -75,7 +80,8 @@ final class RunScript {
             case "out", "audit", "dlq", "retry" -> planted.write(name, rest);
             case "sink" -> planted.sink(words);
             case "sink-after-stop" -> readSinkAfterStop(words);
-            case "kafka-loses" -> rereadWithout(Stream.of(words).map(RunScript::index).toList());
+            case "kafka-loses" ->
+                rereadWithout(Stream.of(words).map(RunScript::index).toList());
             case "rejected" -> planted.outcome(rest.charAt(0), Entry.Outcome.FAILED);
             case "unanswered" -> planted.outcome(rest.charAt(0), Entry.Outcome.INDETERMINATE);
             case "commit" -> {
@@ -88,16 +94,22 @@ final class RunScript {
 
     private Entry entry(String name, String rest, String[] words) {
         return switch (name) {
-            case "drain" -> new Entry.PeriodEnd(inputs, 0, options.contains("settled"), Map.of("in-0", committed), Instant.EPOCH);
+            case "drain" ->
+                new Entry.PeriodEnd(inputs, 0, options.contains("settled"), Map.of("in-0", committed), Instant.EPOCH);
             case "complete" -> new Entry.End(Entry.Ending.COMPLETE, inputs, Optional.empty(), List.of());
             case "abort" -> new Entry.End(Entry.Ending.ABORTED, inputs, Optional.empty(), List.of());
             case "deliver" -> new Evidence.Delivery(1, "in", 0, index(words[0]), index(words[words.length - 1]));
             case "resume" -> new Entry.FirstFetch(1, "in", 0, index(rest));
             case "recovered" -> new Evidence.AfterRecovery(index(words[0]), index(words[words.length - 1]) + 1, true);
-            case "write" -> new Entry.Write(1, words[0], 0, -1, Entry.WriteState.valueOf(words[2]), List.of(index(words[1])));
-            case "acks" -> new Entry.Write(1, words[1], 0, Integer.parseInt(words[0]), Entry.WriteState.UNACKNOWLEDGED, List.of());
-            case "stall" -> new Entry.Stall(Entry.StallKind.valueOf(words[0]), 30_000, index(words[1]), 1, !rest.endsWith("leaderless"));
-            case "started", "stopped", "crashed", "unresponsive" -> new Entry.Instance(rest.isEmpty() ? 1 : Integer.parseInt(rest), name, Optional.empty(), Instant.EPOCH);
+            case "write" ->
+                new Entry.Write(1, words[0], 0, -1, Entry.WriteState.valueOf(words[2]), List.of(index(words[1])));
+            case "acks" ->
+                new Entry.Write(1, words[1], 0, Integer.parseInt(words[0]), Entry.WriteState.UNACKNOWLEDGED, List.of());
+            case "stall" ->
+                new Entry.Stall(
+                        Entry.StallKind.valueOf(words[0]), 30_000, index(words[1]), 1, !rest.endsWith("leaderless"));
+            case "started", "stopped", "crashed", "unresponsive" ->
+                new Entry.Instance(rest.isEmpty() ? 1 : Integer.parseInt(rest), name, Optional.empty(), Instant.EPOCH);
             case "insert" -> new Entry.SinkChange(1, index(rest), Optional.empty(), rest);
             case "delete" -> new Entry.SinkChange(-1, index(rest), Optional.empty(), rest);
             case "evicted" -> new Entry.Eviction(1, 5_000);
@@ -106,7 +118,8 @@ final class RunScript {
             case "inputs" -> new Entry.Feed(List.of(words), 6_000);
             case "reads" -> new Entry.Reads(rest);
             case "bad" -> new FedBadRecord(index(rest), Optional.empty());
-            case "sink-order" -> new Entry.SinkOrder(Stream.of(words).map(RunScript::index).toList());
+            case "sink-order" ->
+                new Entry.SinkOrder(Stream.of(words).map(RunScript::index).toList());
             case "hint" -> new Entry.Hint(rest);
             case "note" -> new Entry.Note(rest);
             case "missed" -> new Entry.Missed(rest);
@@ -127,14 +140,17 @@ final class RunScript {
     private void readSinkAfterStop(String[] lines) {
         int start = planted.entries.size();
         planted.sink(lines);
-        planted.entries.subList(start, planted.entries.size())
-                .replaceAll(entry -> entry instanceof Entry.SinkRead read ? new Entry.SinkRead(read.lines(), true) : entry);
+        planted.entries
+                .subList(start, planted.entries.size())
+                .replaceAll(
+                        entry -> entry instanceof Entry.SinkRead read ? new Entry.SinkRead(read.lines(), true) : entry);
     }
 
     private void rereadWithout(List<Integer> lost) {
         for (Entry entry : List.copyOf(planted.entries)) {
             if (entry instanceof Entry.Output seen && !lost.contains(seen.input())) {
-                planted.add(new Entry.Output(true, seen.topic(), seen.partition(), seen.offset(), seen.input(), seen.key(), seen.value()));
+                planted.add(new Entry.Output(
+                        true, seen.topic(), seen.partition(), seen.offset(), seen.input(), seen.key(), seen.value()));
             }
         }
         planted.add(new Entry.Reread(Map.of()));

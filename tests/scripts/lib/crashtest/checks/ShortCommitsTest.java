@@ -33,7 +33,8 @@ class ShortCommitsTest {
         History history = history(options + " records", SHORT_COMMITS + steps);
 
         assertEquals(isHandled, LastOffsetCheck.find(history, List.of()).isPresent());
-        assertFindings(isHandled ? null : "Doubt*never committed the last record*", LastOffsetCheck.checkLastRecords(history));
+        assertFindings(
+                isHandled ? null : "Doubt*never committed the last record*", LastOffsetCheck.checkLastRecords(history));
     }
 
     @ParameterizedTest
@@ -43,10 +44,15 @@ class ShortCommitsTest {
         resume b; out b c | 0
         """)
     void onlyARecordAtWhichAProcessResumedCountsAsRepeated(String steps, int records) {
-        List<Warning> warnings = judge("out", SHORT_COMMITS + "out a b c / feed 0; " + steps).all(Warning.class);
+        List<Warning> warnings =
+                judge("out", SHORT_COMMITS + "out a b c / feed 0; " + steps).all(Warning.class);
 
         assertFindings("COMMITS_LAST_OFFSET " + records + ": ID c stayed uncommitted *", warnings);
-        assertTexts("*at offset 2 of in-0. & *offset 2, and not 3." + (records == 0 ? "" : " & A new process resumed *"), warnings.get(0).explanation().story().orElseThrow().lines().stream().map(Story.Line::text).toList());
+        assertTexts(
+                "*at offset 2 of in-0. & *offset 2, and not 3." + (records == 0 ? "" : " & A new process resumed *"),
+                warnings.get(0).explanation().story().orElseThrow().lines().stream()
+                        .map(Story.Line::text)
+                        .toList());
     }
 
     @ParameterizedTest
@@ -60,6 +66,9 @@ class ShortCommitsTest {
 
     @Test
     void aSingleShortCommitMayBeChance() {
-        assertFindings(null, judge("out", "feed 3; deliver a b c; commit 1; commit 2; out a b c").all(Warning.class));
+        assertFindings(
+                null,
+                judge("out", "feed 3; deliver a b c; commit 1; commit 2; out a b c")
+                        .all(Warning.class));
     }
 }

@@ -20,7 +20,10 @@ class StallVerdictsTest {
     void aStallAfterAFaultNamesItsRecordAndARemedy(String kind, String failure, String note, String advice) {
         History history = history("out", "feed 1; out a / feed 1; stall " + kind + " b; abort");
 
-        assertFindings("Failure [1]: *" + failure + "* & Row 1: " + note + " & Cause*nor wrote 1 record.*" + advice + "* & stall={topic=in, partition=0, offset=1, id=b, unhandled=1}", new StallCheck().check(history));
+        assertFindings(
+                "Failure [1]: *" + failure + "* & Row 1: " + note + " & Cause*nor wrote 1 record.*" + advice
+                        + "* & stall={topic=in, partition=0, offset=1, id=b, unhandled=1}",
+                new StallCheck().check(history));
     }
 
     @ParameterizedTest
@@ -41,6 +44,10 @@ class StallVerdictsTest {
         out | feed 3; stall WAITS_FOR_INPUT a | Failure [0]: *
         """)
     void aStallWithAnotherPossibleReasonIsInconclusive(String options, String script, String expected) {
-        assertFindings(expected, new StallCheck().check(history(options, script + "; abort")), Finding.Failure.class, Finding.Doubt.class);
+        assertFindings(
+                expected,
+                new StallCheck().check(history(options, script + "; abort")),
+                Finding.Failure.class,
+                Finding.Doubt.class);
     }
 }

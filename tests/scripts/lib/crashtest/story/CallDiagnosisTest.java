@@ -22,13 +22,17 @@ class CallDiagnosisTest {
     private static final String IGNORED = "The application committed the record, although call 1 never succeeded. ";
     private static final String RETRY = "Retry the call, or stop without committing the record.";
     private static final String MARKED = " It treats the record as done too early. ";
-    private static final String OUTBOX = "Store the work for call 4 in the transaction of call 2, and do it from there (an outbox).";
+    private static final String OUTBOX =
+            "Store the work for call 4 in the transaction of call 2, and do it from there (an outbox).";
 
     @Test
     void aCommitDuringAHoldMayFollowAnInvisibleTimeout() {
-        String text = EARLY + "Either it didn't wait for the call, or it stopped waiting after a timeout. Commit the offset" + ON_SUCCESS;
+        String text =
+                EARLY + "Either it didn't wait for the call, or it stopped waiting after a timeout. Commit the offset"
+                        + ON_SUCCESS;
         cell("POST", "deliver, hit POST DISCARDED, commit, crash").assertLoss(text, EARLY_COMMIT);
-        cell("POST", "deliver, hit POST DISCARDED, no-thread-waits, commit, crash").assertLoss(text, EARLY_COMMIT);
+        cell("POST", "deliver, hit POST DISCARDED, no-thread-waits, commit, crash")
+                .assertLoss(text, EARLY_COMMIT);
         cell("POST", "deliver, hit POST DELAYED, commit, give-up, fault-end").assertLoss(text, EARLY_COMMIT);
     }
 
@@ -46,7 +50,9 @@ class CallDiagnosisTest {
 
     @Test
     void anEarlyCommitNamesTheUnfinishedCall() {
-        String second = "The application committed the record before call 2 was done. Wait for call 2 before you commit the offset.";
+        String second =
+                "The application committed the record before call 2 was done. Wait for call 2 before you commit the"
+                        + " offset.";
         cell("OFFSETS POST", "deliver, hit OFFSETS RESPONSE_LOST, crash").assertLoss(second, EARLY_COMMIT);
         cell("INSERT POST", "deliver, commit, hit INSERT DONE, crash").assertLoss(second, EARLY_COMMIT);
         cell("SELECT POST", "deliver, commit, hit SELECT DISCARDED, crash").assertLoss(WAIT, EARLY_COMMIT);
@@ -55,15 +61,23 @@ class CallDiagnosisTest {
 
     @Test
     void aWriteBeforeTheCommitMayHaveHandedTheRecordOver() {
-        cell("INSERT POST", "deliver, INSERT, commit, hit POST DISCARDED, crash").assertLoss("The application committed the record before call 2 was done.", EARLY_COMMIT, LEFT_IN_BACKGROUND, SKIPPED_REPETITION);
-        cell("SELECT POST", "deliver, SELECT, commit, hit POST DISCARDED, crash").assertCauses(EARLY_COMMIT);
+        cell("INSERT POST", "deliver, INSERT, commit, hit POST DISCARDED, crash")
+                .assertLoss(
+                        "The application committed the record before call 2 was done.",
+                        EARLY_COMMIT,
+                        LEFT_IN_BACKGROUND,
+                        SKIPPED_REPETITION);
+        cell("SELECT POST", "deliver, SELECT, commit, hit POST DISCARDED, crash")
+                .assertCauses(EARLY_COMMIT);
     }
 
     @Test
     void aCommitAfterGivingUpIgnoresTheTimeout() {
         String gaveUp = "The application gave up on call 1 after 2.0 s, and ";
-        cell("POST", "deliver, hit POST DELAYED, give-up, commit").assertLoss(gaveUp + "committed the record anyway. Commit the offset" + ON_SUCCESS, IGNORED_TIMEOUT);
-        cell("POST", "hit POST DELAYED, give-up, accept").assertLoss(gaveUp + "accepted the request anyway. Accept the request" + ON_SUCCESS, IGNORED_TIMEOUT);
+        cell("POST", "deliver, hit POST DELAYED, give-up, commit")
+                .assertLoss(gaveUp + "committed the record anyway. Commit the offset" + ON_SUCCESS, IGNORED_TIMEOUT);
+        cell("POST", "hit POST DELAYED, give-up, accept")
+                .assertLoss(gaveUp + "accepted the request anyway. Accept the request" + ON_SUCCESS, IGNORED_TIMEOUT);
     }
 
     @Test
@@ -71,36 +85,49 @@ class CallDiagnosisTest {
         cell("POST", "deliver, hit POST FAILED, commit").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
         cell("POST", "deliver, hit POST FAILED, commit, SELECT").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
         cell("SEND", "deliver, hit SEND REJECTED, commit").assertLoss(IGNORED + RETRY, IGNORED_REJECTION);
-        cell("INSERT POST", "deliver, hit INSERT RESPONSE_LOST").assertLoss("The application went on, although call 1 got no response. " + RETRY, IGNORED_FAILURE);
-        cell("POST", "hit POST FAILED, accept").assertLoss("The application accepted the request, although call 1 never succeeded. Retry the call, or respond with an error.", IGNORED_FAILURE);
+        cell("INSERT POST", "deliver, hit INSERT RESPONSE_LOST")
+                .assertLoss("The application went on, although call 1 got no response. " + RETRY, IGNORED_FAILURE);
+        cell("POST", "hit POST FAILED, accept")
+                .assertLoss(
+                        "The application accepted the request, although call 1 never succeeded. Retry the call, or"
+                                + " respond with an error.",
+                        IGNORED_FAILURE);
     }
 
     @Test
     void anIgnoredErrorCanLookLikeAnEarlyCommit() {
-        for (String steps : List.of("hit POST FAILED, POST FAILED, commit", "commit, hit POST FAILED", "hit POST FAILED, commit, crash")) {
-            cell("POST", "deliver, " + steps).assertLoss(IGNORED + "Don't commit an unfinished record.", IGNORED_FAILURE, EARLY_COMMIT);
+        for (String steps : List.of(
+                "hit POST FAILED, POST FAILED, commit", "commit, hit POST FAILED", "hit POST FAILED, commit, crash")) {
+            cell("POST", "deliver, " + steps)
+                    .assertLoss(IGNORED + "Don't commit an unfinished record.", IGNORED_FAILURE, EARLY_COMMIT);
         }
     }
 
     @Test
     void onlyAShutdownBeforeTheCommitChangesTheAdvice() {
-        cell("POST", "deliver, hit POST FAILED, sigterm, commit").assertLoss(IGNORED + "Don't commit an unfinished record, even during a shutdown.", IGNORED_FAILURE);
+        cell("POST", "deliver, hit POST FAILED, sigterm, commit")
+                .assertLoss(IGNORED + "Don't commit an unfinished record, even during a shutdown.", IGNORED_FAILURE);
         cell("POST", "deliver, hit POST FAILED, commit, sigterm").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
     }
 
     @Test
     void aSkipIsBlamedOnAMarkOnlyAfterAnEarlierWrite() {
         String fact = "On its next attempt, the application left out call 2.";
-        cell("SELECT POST", "deliver, SELECT, hit POST DISCARDED, crash, deliver, commit").assertLoss(fact, SKIPPED_REPETITION);
-        cell("INSERT POST", "deliver, INSERT, hit POST DISCARDED, crash, deliver, commit").assertLoss(fact + MARKED + "Mark the record as done only after call 2.", SKIPPED_REPETITION);
+        cell("SELECT POST", "deliver, SELECT, hit POST DISCARDED, crash, deliver, commit")
+                .assertLoss(fact, SKIPPED_REPETITION);
+        cell("INSERT POST", "deliver, INSERT, hit POST DISCARDED, crash, deliver, commit")
+                .assertLoss(fact + MARKED + "Mark the record as done only after call 2.", SKIPPED_REPETITION);
     }
 
     @Test
     void theAdviceForASkipDependsOnTheTransactions() {
         String fact = "On its next attempt, the application repeated call 2, but left out call 4." + MARKED;
-        cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST FAILED, BEGIN, INSERT, crash").assertLoss(fact + OUTBOX, SKIPPED_REPETITION);
-        cell("BEGIN INSERT COMMIT UPDATE", "BEGIN, INSERT, COMMIT, hit UPDATE FAILED, BEGIN, INSERT").assertLoss(fact + "Make calls 2 and 4 in one transaction.", SKIPPED_REPETITION);
-        cell("SELECT INSERT UPDATE POST", "SELECT, INSERT, UPDATE, hit POST FAILED, INSERT").assertLoss(fact + "Mark the record as done only after call 4.", SKIPPED_REPETITION);
+        cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST FAILED, BEGIN, INSERT, crash")
+                .assertLoss(fact + OUTBOX, SKIPPED_REPETITION);
+        cell("BEGIN INSERT COMMIT UPDATE", "BEGIN, INSERT, COMMIT, hit UPDATE FAILED, BEGIN, INSERT")
+                .assertLoss(fact + "Make calls 2 and 4 in one transaction.", SKIPPED_REPETITION);
+        cell("SELECT INSERT UPDATE POST", "SELECT, INSERT, UPDATE, hit POST FAILED, INSERT")
+                .assertLoss(fact + "Mark the record as done only after call 4.", SKIPPED_REPETITION);
     }
 
     @Test
@@ -108,12 +135,14 @@ class CallDiagnosisTest {
         cell("POST", "deliver, hit POST DISCARDED, crash, deliver, crash").assertUnexplained();
         cell("POST", "deliver, hit POST DISCARDED, crash, deliver, POST HELD").assertUnexplained();
         cell("POST", "deliver, hit POST DISCARDED, crash, deliver, POST FAILED").assertUnexplained();
-        cell("BEGIN INSERT COMMIT", "deliver, BEGIN, hit INSERT FAILED, deliver, BEGIN, INSERT").assertUnexplained();
+        cell("BEGIN INSERT COMMIT", "deliver, BEGIN, hit INSERT FAILED, deliver, BEGIN, INSERT")
+                .assertUnexplained();
     }
 
     @Test
     void anUnacceptedRequestIsHalfDoneOnlyIfACallTookEffect() {
-        cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST DISCARDED, no-response, crash").assertLoss("Call 2 took effect, but nothing made up for call 4. " + OUTBOX, HALF_DONE);
+        cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST DISCARDED, no-response, crash")
+                .assertLoss("Call 2 took effect, but nothing made up for call 4. " + OUTBOX, HALF_DONE);
         cell("POST", "hit POST FAILED, reject").assertUnexplained();
         cell("BEGIN INSERT COMMIT", "BEGIN, INSERT, hit COMMIT FAILED, reject").assertUnexplained();
     }
@@ -128,12 +157,17 @@ class CallDiagnosisTest {
 
     @Test
     void anUncommittedRecordMustBeFetchedAgain() {
-        cell("POST", "fetch-from 0, deliver, hit POST FAILED, crash, fetch-from 11").assertCauses(NOT_DELIVERED_AGAIN);
+        cell("POST", "fetch-from 0, deliver, hit POST FAILED, crash, fetch-from 11")
+                .assertCauses(NOT_DELIVERED_AGAIN);
     }
 
     @Test
     void aBackgroundCallIsLeftToItsThread() {
-        cell("INSERT RELAY", "deliver, INSERT, commit, hit RELAY DISCARDED, crash").assertLoss("The record was stored for the thread that polls for such records, but that thread never completed call 2 for it.", LEFT_IN_BACKGROUND);
+        cell("INSERT RELAY", "deliver, INSERT, commit, hit RELAY DISCARDED, crash")
+                .assertLoss(
+                        "The record was stored for the thread that polls for such records, but that thread never"
+                                + " completed call 2 for it.",
+                        LEFT_IN_BACKGROUND);
     }
 
     @Test

@@ -36,13 +36,20 @@ class CommitTimerTest {
 
     @Test
     void gapsAreMeasuredWithinOneProcess() {
-        PlantedTrace interleaved = traffic("deliver").withBaselineCommits(1, 0).withBaselineCommits(2, 300, 1300).withBaselineCommits(1, 1000);
+        PlantedTrace interleaved = traffic("deliver")
+                .withBaselineCommits(1, 0)
+                .withBaselineCommits(2, 300, 1300)
+                .withBaselineCommits(1, 1000);
         assertEquals(SECOND, CommitTimer.find(interleaved.history()));
-        PlantedTrace restarted = traffic("deliver").withBaselineCommits(1, 0, 1000).inBaseline(new Entry.Instance(1, "started", Optional.empty(), Instant.EPOCH)).withBaselineCommits(1, 2000);
+        PlantedTrace restarted = traffic("deliver")
+                .withBaselineCommits(1, 0, 1000)
+                .inBaseline(new Entry.Instance(1, "started", Optional.empty(), Instant.EPOCH))
+                .withBaselineCommits(1, 2000);
         assertEquals(Optional.empty(), CommitTimer.find(restarted.history()));
     }
 
     private static Optional<Duration> interval(long... timesMs) {
-        return CommitTimer.find(traffic("deliver").withBaselineCommits(1, timesMs).history());
+        return CommitTimer.find(
+                traffic("deliver").withBaselineCommits(1, timesMs).history());
     }
 }

@@ -31,10 +31,13 @@ class DuplicateDiagnosisTest {
 
     @Test
     void anApplicationWithoutCommitsMustCheckItsPosition() {
-        assertAdvice(FACT + " It commits no offsets to Kafka, so check the offset at which it resumes.", traffic(TWICE).withoutCommits());
+        assertAdvice(
+                FACT + " It commits no offsets to Kafka, so check the offset at which it resumes.",
+                traffic(TWICE).withoutCommits());
     }
 
     private static void assertAdvice(String text, PlantedTrace planted) {
-        assertEquals(new Conclusion(text, Set.of(REPEATED_WORK)), planted.diagnosis().ofDuplicate());
+        assertEquals(
+                new Conclusion(text, Set.of(REPEATED_WORK)), planted.diagnosis().ofDuplicate());
     }
 }

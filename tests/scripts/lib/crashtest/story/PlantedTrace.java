@@ -96,7 +96,8 @@ final class PlantedTrace {
             case "accept" -> respond(Entry.Outcome.ACKNOWLEDGED);
             case "reject" -> respond(Entry.Outcome.FAILED);
             case "no-response" -> respond(Entry.Outcome.INDETERMINATE);
-            case "write" -> add(new Entry.Write(instance, words[1], 0, -1, Entry.WriteState.valueOf(words[2]), List.of(INPUT)));
+            case "write" ->
+                add(new Entry.Write(instance, words[1], 0, -1, Entry.WriteState.valueOf(words[2]), List.of(INPUT)));
             case "arrive" -> add(new Entry.Output(false, "out", 0, 0, INPUT, "key", Optional.of("value")));
             case "tombstone" -> add(new Entry.Output(false, "out", 0, 0, INPUT, "key", Optional.empty()));
             case "sink" -> add(new Entry.SinkChange(Integer.parseInt(words[1]), INPUT, Optional.empty(), "row"));
@@ -123,7 +124,8 @@ final class PlantedTrace {
     }
 
     private void addCall(int input, int instance, String call, String result, int connection) {
-        add(new Evidence.RecordCall(input, instance, nameOf(call), Evidence.CallResult.valueOf(result), Optional.of(connection)));
+        add(new Evidence.RecordCall(
+                input, instance, nameOf(call), Evidence.CallResult.valueOf(result), Optional.of(connection)));
     }
 
     /** A response also turns the run's input into HTTP requests. */
@@ -137,7 +139,9 @@ final class PlantedTrace {
     }
 
     private static List<Entry> nextPeriod(int inputs, long committed) {
-        return List.of(new Entry.PeriodEnd(inputs, 0, true, offsets(committed), Instant.EPOCH), new Entry.PeriodStart("Fault", Instant.EPOCH));
+        return List.of(
+                new Entry.PeriodEnd(inputs, 0, true, offsets(committed), Instant.EPOCH),
+                new Entry.PeriodStart("Fault", Instant.EPOCH));
     }
 
     PlantedTrace add(Entry entry) {
@@ -183,7 +187,17 @@ final class PlantedTrace {
 
     History history() {
         List<Entry> all = new ArrayList<>();
-        all.add(new Entry.Header(Entry.Header.FORMAT, Compare.IDS, false, Guarantee.AT_LEAST_ONCE, outputs, true, false, true, Optional.empty(), false));
+        all.add(new Entry.Header(
+                Entry.Header.FORMAT,
+                Compare.IDS,
+                false,
+                Guarantee.AT_LEAST_ONCE,
+                outputs,
+                true,
+                false,
+                true,
+                Optional.empty(),
+                false));
         all.add(new Entry.PeriodStart("No fault", Instant.EPOCH));
         all.addAll(baseline);
         all.addAll(nextPeriod(INPUT, baselineOffset));
@@ -199,7 +213,8 @@ final class PlantedTrace {
 
     RecordTrace trace() {
         History history = history();
-        return TraceReader.readAll(history, List.of(new TraceReader(history, INPUT, aim))).get(INPUT);
+        return TraceReader.readAll(history, List.of(new TraceReader(history, INPUT, aim)))
+                .get(INPUT);
     }
 
     Diagnosis diagnosis() {
@@ -219,8 +234,12 @@ final class PlantedTrace {
     }
 
     void assertStory(String... lines) {
-        assertEquals(List.of(lines), new Narrator(trace(), Optional.empty()).tell().stream()
-                .map(line -> (line.number() + " " + line.text()).strip() + (line.result().isEmpty() ? "" : " -> " + line.result()))
-                .toList());
+        assertEquals(
+                List.of(lines),
+                new Narrator(trace(), Optional.empty())
+                        .tell().stream()
+                                .map(line -> (line.number() + " " + line.text()).strip()
+                                        + (line.result().isEmpty() ? "" : " -> " + line.result()))
+                                .toList());
     }
 }

@@ -14,7 +14,8 @@ class RecordTraceTest {
     @Test
     void aLaterFaultEndsTheTraceAtItsRedelivery() {
         String own = "deliver, deliver, next-period, arrive";
-        assertEquals(traffic(own).trace(), traffic(own + ", deliver, arrive").trace().withoutLaterFaults());
+        assertEquals(
+                traffic(own).trace(), traffic(own + ", deliver, arrive").trace().withoutLaterFaults());
         assertEquals(traffic(own).trace(), traffic(own).trace().withoutLaterFaults());
     }
 
@@ -71,10 +72,18 @@ class RecordTraceTest {
 
     @Test
     void aStatementTakesEffectOnlyWithTheCommitOnItsConnection() {
-        for (String steps : List.of("COMMIT", "UPDATE, COMMIT", "crash@2, ROLLBACK@2, ROLLBACK#2, POST FAILED, COMMIT")) {
+        for (String steps :
+                List.of("COMMIT", "UPDATE, COMMIT", "crash@2, ROLLBACK@2, ROLLBACK#2, POST FAILED, COMMIT")) {
             assertEquals(1, effectsOfInsert(steps), steps);
         }
-        for (String steps : List.of("ROLLBACK, COMMIT", "COMMIT FAILED", "COMMIT#2", "COMMIT@2", "crash, COMMIT", "UPDATE FAILED, COMMIT", "UPDATE HELD, COMMIT")) {
+        for (String steps : List.of(
+                "ROLLBACK, COMMIT",
+                "COMMIT FAILED",
+                "COMMIT#2",
+                "COMMIT@2",
+                "crash, COMMIT",
+                "UPDATE FAILED, COMMIT",
+                "UPDATE HELD, COMMIT")) {
             assertEquals(0, effectsOfInsert(steps), steps);
         }
     }
@@ -86,7 +95,8 @@ class RecordTraceTest {
 
     @Test
     void aTopicOfAUsualCallIsNotUnusual() {
-        RecordTrace trace = cell("AUDIT", "hit AUDIT DONE, write audit ACKNOWLEDGED, write dlq ACKNOWLEDGED").trace();
+        RecordTrace trace = cell("AUDIT", "hit AUDIT DONE, write audit ACKNOWLEDGED, write dlq ACKNOWLEDGED")
+                .trace();
         assertEquals(List.of("dlq"), trace.unusualTopics().toList());
     }
 
@@ -101,7 +111,8 @@ class RecordTraceTest {
     }
 
     private static long effectsOfInsert(String steps) {
-        RecordTrace trace = cell("BEGIN INSERT COMMIT", "deliver@2, BEGIN, hit INSERT DONE, " + steps).trace();
+        RecordTrace trace = cell("BEGIN INSERT COMMIT", "deliver@2, BEGIN, hit INSERT DONE, " + steps)
+                .trace();
         return trace.countEffects(trace.usualCalls().get(1));
     }
 }

@@ -47,7 +47,12 @@ class StoryTest {
     }
 
     private static String shortenToFive(int count) {
-        List<Story.Line> lines = IntStream.rangeClosed(1, count).mapToObj(String::valueOf).map(Story.Line::remark).toList();
-        return Story.shorten(lines, 5, omitted -> "(" + omitted + " more)").stream().map(Story.Line::text).collect(Collectors.joining(" "));
+        List<Story.Line> lines = IntStream.rangeClosed(1, count)
+                .mapToObj(String::valueOf)
+                .map(Story.Line::remark)
+                .toList();
+        return Story.shorten(lines, 5, omitted -> "(" + omitted + " more)").stream()
+                .map(Story.Line::text)
+                .collect(Collectors.joining(" "));
     }
 }

@@ -41,7 +41,9 @@ class TraceReaderTest {
 
     @Test
     void aRereadRecordOrAChangedRowDoesNotArriveAgain() {
-        traffic("arrive").add(new Entry.Output(true, "out", 0, 0, 1, "key", Optional.of("value"))).assertStory("The record appeared in out.");
+        traffic("arrive")
+                .add(new Entry.Output(true, "out", 0, 0, 1, "key", Optional.of("value")))
+                .assertStory("The record appeared in out.");
         traffic("sink 1, sink -1, sink 1").assertStory("The record appeared in the sink.");
     }
 
@@ -70,14 +72,18 @@ class TraceReaderTest {
     @Test
     void anEncryptedCallAfterARestartCountsOnlyOnceTheRecordIsDelivered() {
         String call = "1 db: unnamed call -> done";
-        cell("ENCRYPTED", "deliver, hit ENCRYPTED DONE, crash, ENCRYPTED").assertStory(DELIVERED, call, KILLED, NOTHING_MORE);
-        cell("ENCRYPTED", "deliver, hit ENCRYPTED DONE, crash, deliver, ENCRYPTED").assertStory(DELIVERED, call, KILLED, REDELIVERED, call);
+        cell("ENCRYPTED", "deliver, hit ENCRYPTED DONE, crash, ENCRYPTED")
+                .assertStory(DELIVERED, call, KILLED, NOTHING_MORE);
+        cell("ENCRYPTED", "deliver, hit ENCRYPTED DONE, crash, deliver, ENCRYPTED")
+                .assertStory(DELIVERED, call, KILLED, REDELIVERED, call);
     }
 
     @Test
     void aHitOrANamedCallCountsDirectlyAfterARestart() {
-        cell("ENCRYPTED", "deliver, crash, hit ENCRYPTED FAILED").assertStory(DELIVERED, KILLED, "1 db: unnamed call -> failed");
-        cell("INSERT", "hit INSERT FAILED, crash, INSERT").assertStory("1 db: INSERT -> failed", KILLED, "1 db: INSERT -> done");
+        cell("ENCRYPTED", "deliver, crash, hit ENCRYPTED FAILED")
+                .assertStory(DELIVERED, KILLED, "1 db: unnamed call -> failed");
+        cell("INSERT", "hit INSERT FAILED, crash, INSERT")
+                .assertStory("1 db: INSERT -> failed", KILLED, "1 db: INSERT -> done");
     }
 
     @Test
@@ -91,14 +97,18 @@ class TraceReaderTest {
     void aLaterRestartIsShownOnlyIfItMattersToTheRecord() {
         traffic("deliver, next-period, crash").assertStory(DELIVERED);
         traffic("deliver, next-period, crash, deliver").assertStory(DELIVERED, KILLED, REDELIVERED);
-        cell("INSERT", "hit INSERT FAILED, later-record HIT@2, unresponsive, started").assertStory("1 db: INSERT -> failed", "The application stopped working. After the restart:", NOTHING_MORE);
+        cell("INSERT", "hit INSERT FAILED, later-record HIT@2, unresponsive, started")
+                .assertStory(
+                        "1 db: INSERT -> failed", "The application stopped working. After the restart:", NOTHING_MORE);
     }
 
     @Test
     void eachDeliveryShowsOneCommit() {
-        traffic("deliver, commit, commit, fetch-from 11, deliver, commit").assertStory(DELIVERED, COMMITTED, REDELIVERED, COMMITTED);
+        traffic("deliver, commit, commit, fetch-from 11, deliver, commit")
+                .assertStory(DELIVERED, COMMITTED, REDELIVERED, COMMITTED);
         cell("OFFSETS", "deliver, commit, hit OFFSETS REJECTED").assertStory(DELIVERED, "1 Kafka: commit -> rejected");
-        cell("OFFSETS", "hit OFFSETS RESPONSE_LOST, OFFSETS").assertStory("1 Kafka: commit -> done, but the response was lost", "1 " + COMMITTED);
+        cell("OFFSETS", "hit OFFSETS RESPONSE_LOST, OFFSETS")
+                .assertStory("1 Kafka: commit -> done, but the response was lost", "1 " + COMMITTED);
     }
 
     @Test
@@ -110,20 +120,30 @@ class TraceReaderTest {
 
     @Test
     void aCrashDiscardsACallThatIsStillHeld() {
-        cell("INSERT", "UPDATE, hit INSERT DELAYED, offset-at-crash 10").assertStory("db: UPDATE -> done", "1 db: INSERT -> held, and never delivered");
-        cell("INSERT", "hit INSERT DELAYED, fault-end, offset-at-crash 10").assertStory("1 db: INSERT -> held, and then done");
+        cell("INSERT", "UPDATE, hit INSERT DELAYED, offset-at-crash 10")
+                .assertStory("db: UPDATE -> done", "1 db: INSERT -> held, and never delivered");
+        cell("INSERT", "hit INSERT DELAYED, fault-end, offset-at-crash 10")
+                .assertStory("1 db: INSERT -> held, and then done");
     }
 
     @Test
     void signalsAndThreadDumpsOfOtherCellsAreLeftOut() {
-        RecordTrace trace = cell("POST", "sigterm, thread-waits, hit POST DELAYED, fault-end, thread-waits, later-record HIT, sigterm").trace();
+        RecordTrace trace = cell(
+                        "POST",
+                        "sigterm, thread-waits, hit POST DELAYED, fault-end, thread-waits, later-record HIT, sigterm")
+                .trace();
         assertFalse(trace.has(TraceEvent.Sigterm.class));
         assertFalse(trace.has(TraceEvent.ThreadDump.class));
     }
 
     @Test
     void aWriteThatTheTableRecordsIsNotShownTwice() {
-        cell("AUDIT", "hit AUDIT DONE, write audit ACKNOWLEDGED, write out ACKNOWLEDGED, write retry REJECTED").then("next-period, write out ACKNOWLEDGED").assertStory("1 Kafka: write to audit -> done", "Kafka: write to retry -> rejected", "Kafka: write to out -> done");
+        cell("AUDIT", "hit AUDIT DONE, write audit ACKNOWLEDGED, write out ACKNOWLEDGED, write retry REJECTED")
+                .then("next-period, write out ACKNOWLEDGED")
+                .assertStory(
+                        "1 Kafka: write to audit -> done",
+                        "Kafka: write to retry -> rejected",
+                        "Kafka: write to out -> done");
     }
 
     @Test
@@ -142,15 +162,22 @@ class TraceReaderTest {
         assertEquals(List.of(1, 2, 1), numbers(calls, "INSERT, hit POST DONE, deliver, INSERT"));
         assertEquals(List.of(1, 2, 1), numbers(calls, "INSERT, hit POST DONE, crash, INSERT"));
         assertEquals(List.of(1, 2, 3, 3), numbers(calls, "INSERT, POST, hit INSERT FAILED, INSERT"));
-        assertEquals(List.of(1, 2, 3, 2), numbers("BEGIN INSERT INSERT COMMIT", "BEGIN, INSERT, hit INSERT FAILED, INSERT"));
+        assertEquals(
+                List.of(1, 2, 3, 2), numbers("BEGIN INSERT INSERT COMMIT", "BEGIN, INSERT, hit INSERT FAILED, INSERT"));
     }
 
     private static List<Integer> numbers(String calls, String steps) {
-        return cell(calls, steps).trace().all(TraceEvent.Attempt.class).map(attempt -> attempt.usual().orElseThrow().number()).toList();
+        return cell(calls, steps)
+                .trace()
+                .all(TraceEvent.Attempt.class)
+                .map(attempt -> attempt.usual().orElseThrow().number())
+                .toList();
     }
 
     private static boolean neededRestart(String stepsAfterHit) {
-        return cell("POST", "deliver, hit POST FAILED, " + stepsAfterHit).trace().neededRestart();
+        return cell("POST", "deliver, hit POST FAILED, " + stepsAfterHit)
+                .trace()
+                .neededRestart();
     }
 
     private static Entry baselineWrite(String topic) {

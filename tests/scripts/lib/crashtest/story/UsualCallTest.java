@@ -12,16 +12,25 @@ import scripts.lib.crashtest.history.Evidence;
 class UsualCallTest {
     @Test
     void anOlderHistoryShowsTransactionsThroughContinuations() {
-        List<UsualCall> calls = read(stored(1, "db: BEGIN", false), stored(2, "db: INSERT", true), stored(3, "Kafka: commit", false), stored(4, "db: COMMIT", true), stored(5, "api: POST /pay", false));
+        List<UsualCall> calls = read(
+                stored(1, "db: BEGIN", false),
+                stored(2, "db: INSERT", true),
+                stored(3, "Kafka: commit", false),
+                stored(4, "db: COMMIT", true),
+                stored(5, "api: POST /pay", false));
         assertEquals(4, calls.get(0).committedBy());
         assertEquals(5, calls.get(4).committedBy());
-        assertEquals(List.of(true, true, false, false, false), calls.stream().map(UsualCall::needsCommit).toList());
+        assertEquals(
+                List.of(true, true, false, false, false),
+                calls.stream().map(UsualCall::needsCommit).toList());
     }
 
     @Test
     void aBatchWritesIfAnyOfItsRequestsDoes() {
-        List<UsualCall> calls = read(stored(1, "cache: GET", false, "EXISTS"), stored(2, "cache: GET", false, "EXISTS", "SET"));
-        assertEquals(List.of(false, true), calls.stream().map(UsualCall::mayWrite).toList());
+        List<UsualCall> calls =
+                read(stored(1, "cache: GET", false, "EXISTS"), stored(2, "cache: GET", false, "EXISTS", "SET"));
+        assertEquals(
+                List.of(false, true), calls.stream().map(UsualCall::mayWrite).toList());
     }
 
     private static Entry stored(int number, String name, boolean continuesTransaction, String... batch) {

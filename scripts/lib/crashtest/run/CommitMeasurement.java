@@ -60,7 +60,7 @@ record CommitMeasurement(Stage stage) {
         }
     }
 
-    /** An idle consumer may commit the offset 0. Otherwise, that can only be the offset of a partition's only record. */
+    /** An idle consumer may commit the offset 0, so that counts only in a partition with one record. */
     private boolean hasCommittedWork(TopicPartition partition, long records) {
         return stage.topics.committedOffset(partition).orElseThrow() > 0
                 || (records == 1 && stage.topics.hasCommit(partition));

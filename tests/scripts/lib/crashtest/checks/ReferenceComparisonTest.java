@@ -150,7 +150,7 @@ class ReferenceComparisonTest {
     void anAllowedDeadLetterMustReachItsTopic(String steps, String expected) {
         String reference = periods("a / b");
         History history = history("out dlq records", "feed 1; out a / " + steps, reference, reference);
-        history.exemptions.mayBeDeadLetter.set(1);
+        history.exemptions.allowDeadLetter(1);
 
         assertLastLine(expected, Families.judge(history));
     }

@@ -28,7 +28,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - run: tests/mutate -Dthreads=2
+      - run: tests/mutate -Dthreads=2 -DmutationThreshold=90
       - uses: actions/upload-artifact@v4
         if: always()
         with:

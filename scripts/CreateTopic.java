@@ -202,6 +202,7 @@ public class CreateTopic implements Callable<Integer> {
         private final String protocol;
         private final RoundTrip roundTrip;
         private final long timeoutMs;
+        private final int patienceMs;
         private final Settings settings;
         private final Listener listener;
 
@@ -224,6 +225,7 @@ public class CreateTopic implements Callable<Integer> {
             this.protocol = clients.protocol();
             this.roundTrip = clients.measureRoundTrip();
             this.timeoutMs = settings.timeout.toMillis();
+            this.patienceMs = clients.patienceMs();
             this.settings = settings;
             this.listener = listener;
             longestAttemptMs = roundTrip.forHandshakeMs(FIRST_ATTEMPT_MS);
@@ -461,7 +463,17 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Gives up at the timeout, or if most nodes are silent after a second attempt. */
         private void requireController(String topic, int attempt, RetriableException e) throws InterruptedException {
-            List<Node> nodes = brokersOrThrow(e);
+            List<Node> nodes;
+            try {
+                nodes = brokersOrThrow(e);
+            } catch (RetriableException unanswered) {
+                // Brokers that are only busy may still respond within the timeout.
+                if (elapsedMs() < patienceMs && !isLate()) {
+                    return;
+                }
+                throw unanswered;
+            }
+
             List<Node> responding = nodes.stream().filter(this::responds).toList();
             if (responding.isEmpty() && isLate()) {
                 throw e;

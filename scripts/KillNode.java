@@ -1196,7 +1196,8 @@ public class KillNode implements Callable<Integer> {
                 // A word that is cut in two is left out, because the rest of a password wouldn't be recognized.
                 int cut = text.length() - MAX_QUOTED_CHARACTERS;
                 String end = cut > 0 ? text.substring(cut - 1).replaceFirst("^\\S*\\s*", "") : text;
-                String message = "'" + line + "' " + how + ": " + end.replaceAll("\\s*\\R\\s*", " / ");
+                String quote = end.isEmpty() ? "." : ": " + end.replaceAll("\\s*\\R\\s*", " / ");
+                String message = "'" + line + "' " + how + quote;
                 throw new Exit(hasExited ? FAILED : MISSED, message);
             } finally {
                 // An abandoned command must not kill the node later.

@@ -125,6 +125,13 @@ class KillNodeTest {
     }
 
     @Test
+    void theErrorOfACommandWithoutOutputIsACompleteSentence() {
+        KillNode.Exit failed = assertThrows(KillNode.Exit.class, () -> KillNode.External.run("exit 7", HANG_LIMIT));
+
+        assertEquals("'exit 7' exited with code 7.", failed.getMessage());
+    }
+
+    @Test
     void aCommandThatIsGivenUpEndsWithItsProcesses() throws Exception {
         assumeTrue(Terminal.has("perl"), "this test needs perl to start a session, because macOS has no setsid");
 

@@ -1,5 +1,9 @@
 package scripts;
 
+import org.apache.kafka.clients.admin.AbstractOptions;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -177,5 +181,30 @@ class TopicCreatorTest {
 
         var firstWords = notebookCell.toString().lines().map(line -> line.split(" ")[0]);
         assertEquals(List.of("Created", "Created", "TOPIC", "a", "a", "a", "b", "b", "b"), firstWords.toList());
+    }
+
+    @Test
+    void waitsForAnExternalClusterThatIsSilentAtFirst() throws Exception {
+        var clients = brokers.clients(CreateTopic.Clients::new);
+        var settings = new CreateTopic.Settings(List.of("new"), ANY_LAYOUT, false, Duration.ofMinutes(1));
+        var creations = new AtomicInteger();
+
+        try (var mute = new ReachTest.Planted(ReachTest.Kind.MUTE);
+                Admin silent = Admin.create(Map.<String, Object>of("bootstrap.servers", mute.address()));
+                Admin responding = clients.admin(Map.of())) {
+            InvocationHandler silentUntilThirdAttempt = (proxy, method, args) -> {
+                if (creations.addAndGet(method.getName().equals("createTopics") ? 1 : 0) >= 3) {
+                    return method.invoke(responding, args);
+                }
+
+                ((AbstractOptions<?>) args[args.length - 1]).timeoutMs(1);
+                return method.invoke(silent, args);
+            };
+            var admin = (Admin) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Admin.class}, silentUntilThirdAttempt);
+
+            List<ReadyTopic> ready = new CreateTopic.Creator(admin, clients, settings, topic -> {}).create();
+
+            assertEquals(Origin.CREATED, ready.get(0).origin());
+        }
     }
 }

@@ -52,10 +52,11 @@ class Commands {
     }
 
     String classPath(String script) throws Exception {
-        return jbang(
-                "info",
-                "classpath",
-                repository.resolve("scripts/" + script + ".java").toString());
+        String source = repository.resolve("scripts/" + script + ".java").toString();
+
+        // JBang names the script's own jar even if it hasn't built that jar yet.
+        jbang("build", source);
+        return jbang("info", "classpath", source);
     }
 
     /** Returns the class path of Apache's own tools. */

@@ -1,9 +1,6 @@
 package scripts.lib.crashtest.faults.dependencies;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -14,12 +11,9 @@ import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.Interceptor;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.calls.Treatment;
-import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Op;
-import scripts.lib.crashtest.history.Period;
 
 /** Leaves one call without a response, while all other connections work. Only a timeout gets a client past that. */
 public final class HungCall {
@@ -77,23 +71,5 @@ public final class HungCall {
                 return;
             }
         }
-    }
-
-    static List<Finding> check(History history) {
-        List<Finding> findings = new ArrayList<>();
-        for (Period period : history.periods()) {
-            for (Blocked blocked : period.all(Blocked.class)) {
-                String text = "The application left records unfinished for "
-                        + Duration.ofMillis(blocked.waitedMs).toSeconds() + " s after one call (" + blocked.call
-                        + ") got no response.";
-                findings.add(
-                        blocked.exceedsMaxStall
-                                ? new Finding.Failure(text, Set.of(period.number))
-                                : new Finding.Caveat(text));
-                findings.add(new Finding.Note("Check that the call (" + blocked.call + ") has a timeout and is retried."
-                        + " crash-test reset its connection in the end. --max-stall sets the wait that fails a run."));
-            }
-        }
-        return findings;
     }
 }

@@ -3,7 +3,6 @@ package scripts.lib.crashtest.faults.process;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
@@ -12,7 +11,6 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
-import scripts.lib.crashtest.history.Period;
 import scripts.lib.experiments.explore.FaultKind;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
@@ -82,24 +80,6 @@ public final class ProcessFaults implements Family {
 
     @Override
     public FamilyChecks checks() {
-        return new FamilyChecks(List.of(), List.of(), List.of(ProcessFaults::checkHolds));
-    }
-
-    /** A correct application waits for its writes, so a hold without a commit matters only if it was too short. */
-    private static List<Finding> checkHolds(History history) {
-        List<Finding> findings = new ArrayList<>();
-        for (Period period : history.periods()) {
-            for (WriteHold hold : period.all(WriteHold.class)) {
-                if (!hold.sawCommit()) {
-                    findings.add(new Finding.RowNote(period.number, "no commit during the hold"));
-                }
-                if (!hold.sawCommit() && hold.durationMs() < hold.commitIntervalMs()) {
-                    findings.add(new Finding.Untested(
-                            "A commit while the writes are held, because the application commits only every "
-                                    + Math.round(hold.commitIntervalMs() / 1e3) + " s. Shorten its commit interval."));
-                }
-            }
-        }
-        return findings;
+        return new FamilyChecks(List.of(), List.of(), List.of(WriteHoldCheck::check));
     }
 }

@@ -2,9 +2,11 @@ package scripts.lib.crashtest.faults.badrecords;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.checks.Finding;
@@ -13,12 +15,14 @@ import scripts.lib.crashtest.checks.StallCheck;
 import scripts.lib.crashtest.checks.TopicOutput;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.history.Period;
 
 /** Says what the application did with each bad record. The other checks cover the valid records around it. */
 final class BadRecordCheck {
     private final History history;
     private final Map<Integer, List<String>> destinationsByInput = new HashMap<>();
+    private final Set<String> usualDestinations = new HashSet<>();
 
     /** Output without an ID can only come from a bad record, if the application has none without a fault. */
     private final Map<Integer, String> unidentifiedByPeriod = new HashMap<>();
@@ -69,6 +73,10 @@ final class BadRecordCheck {
     }
 
     private void add(int index, String destination, int period) {
+        if (period == 0) {
+            usualDestinations.add(destination);
+        }
+
         if (index == Entry.NO_INPUT) {
             unidentifiedByPeriod.put(period, destination);
         } else if (history.exemptions.isUnchecked(index) || history.exemptions.allowedCopies(index) > 1) {
@@ -87,14 +95,11 @@ final class BadRecordCheck {
             return "rejected";
         }
 
-        int copiesOfOneEvent = history.isMirrored() ? 2 : 1;
         boolean hasIds = !unidentifiedByPeriod.containsKey(0);
-        Optional<String> destination =
-                destinationsByInput.getOrDefault(record.copyOf().orElse(record.input()), List.of()).stream()
-                        .skip(record.copyOf().isPresent() ? copiesOfOneEvent : 0)
-                        .reduce((first, second) -> second)
-                        .or(() -> Optional.ofNullable(unidentifiedByPeriod.get(period.number))
-                                .filter(name -> hasIds));
+        Optional<String> destination = destinationsOf(record).stream()
+                .reduce((first, second) -> isFinal(first) && !isFinal(second) ? first : second)
+                .or(() -> Optional.ofNullable(unidentifiedByPeriod.get(period.number))
+                        .filter(name -> hasIds));
         if (destination.isEmpty()) {
             return hasIds ? "skipped" : "not traceable without IDs";
         }
@@ -105,5 +110,22 @@ final class BadRecordCheck {
             case DEAD_LETTERS -> "dead-lettered to " + name;
             case STEP -> "sent to " + name;
         };
+    }
+
+    /** A repeated event has the ID of its original, which accounts for one copy in each usual destination. */
+    private List<String> destinationsOf(FedBadRecord record) {
+        List<String> all = destinationsByInput.getOrDefault(record.copyOf().orElse(record.input()), List.of());
+        if (record.copyOf().isEmpty()) {
+            return all;
+        }
+
+        List<String> further = new ArrayList<>(all);
+        usualDestinations.forEach(further::remove);
+        return further.size() < all.size() ? further : all.stream().skip(1).toList();
+    }
+
+    /** Such a destination says more than a retry topic or an audit log that also got the record. */
+    private boolean isFinal(String destination) {
+        return history.roles.isEnd(destination) || history.roles.of(destination) == OutputRoles.Role.DEAD_LETTERS;
     }
 }

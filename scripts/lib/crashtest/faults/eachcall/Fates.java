@@ -25,23 +25,28 @@ final class Fates {
 
     int copies(int input) {
         int copies = actual.copies(input);
-        return history.header.compare() == Compare.IDS && copies > 0
-                ? 1 + actual.duplicatePeriods(input, 1).size()
-                : copies;
+        boolean needsOneOutput = history.header.compare() == Compare.IDS || actual.isDeadLettered(input);
+        return needsOneOutput && copies > 0 ? 1 + duplicates(actual, input) : copies;
+    }
+
+    private static int duplicates(IdCopies run, int input) {
+        return run.duplicatePeriods(input, 1).size();
     }
 
     /** After a pause, a repeated record must not replace a newer one, even if a still newer one follows. */
-    Fate of(int input, CallFault fault) {
+    Fate of(int input, boolean wasPaused) {
         if (misplaced.late().contains(input)
-                || (fault == CallFault.PAUSE && misplaced.repeatedLast().contains(input))) {
+                || (wasPaused && misplaced.repeatedLast().contains(input))) {
             return Fate.REORDERED;
         }
 
-        if (actual.isDeadLettered(input) && byCopies(input) != Fate.DUPLICATED) {
-            return Fate.DEAD_LETTER;
+        Fate fate = byCopies(input);
+        if (actual.isDeadLettered(input)) {
+            // A dead letter doesn't repeat the record in another output.
+            int intended = reference.map(run -> duplicates(run, input)).orElse(0);
+            return fate != Fate.UNKNOWN && duplicates(actual, input) > intended ? Fate.DUPLICATED : Fate.DEAD_LETTER;
         }
 
-        Fate fate = byCopies(input);
         if (fate == Fate.LOST && actual.isPartial(input)) {
             return history.inputs.isRejected(input) ? Fate.NOT_ACCEPTED : Fate.PARTIAL;
         }

@@ -53,7 +53,7 @@ final class TableCheck implements HistoryCheck {
                     .forEach(
                             cell -> cell.uncheckedRepetitions().forEach(call -> repeated.add("'" + call.name() + "'")));
             if (reader.traced().stream()
-                    .anyMatch(cell -> cell.tested().fault() == CallFault.PAUSE && cell.fate() == Fate.REORDERED)) {
+                    .anyMatch(cell -> cell.tested().wasPaused() && cell.fate() == Fate.REORDERED)) {
                 findings.add(new Finding.Failure(
                         "A paused instance stored an old record after a newer one of the same key.",
                         Set.of(period.number)));
@@ -121,13 +121,13 @@ final class TableCheck implements HistoryCheck {
 
     private static List<Finding> describeCoverage(History history, List<Row> rows) {
         List<Finding> findings = new ArrayList<>();
-        long unreached = rows.stream()
-                .flatMap(row -> row.cell(CallFault.CRASH).stream())
-                .filter(cell -> cell.fate() == Fate.NOT_REACHED)
-                .count();
+        List<CallTable.Cell> crashes =
+                rows.stream().flatMap(row -> row.cell(CallFault.CRASH).stream()).toList();
+        long unreached =
+                crashes.stream().filter(cell -> cell.fate() == Fate.NOT_REACHED).count();
         if (unreached > 0) {
             findings.add(new Finding.Caveat(
-                    unreached + " of " + Quantity.of(rows.size(), "crash point") + " couldn't be reached."));
+                    unreached + " of " + Quantity.of(crashes.size(), "crash point") + " couldn't be reached."));
         }
         history.last(PointLimit.class)
                 .ifPresent(limit -> findings.add(new Finding.Note("The limit of crash points was reached, so only "

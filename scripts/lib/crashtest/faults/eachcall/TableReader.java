@@ -55,7 +55,7 @@ final class TableReader {
                 TraceReader.readAll(history, fed.stream().map(this::readerFor).toList());
         for (TestedCell cell : fed) {
             int input = cell.input().orElseThrow();
-            Fate fate = finished.isEmpty() && isCutShort(input) ? fateAtEarlyEnd() : fates.of(input, cell.fault());
+            Fate fate = finished.isEmpty() && isCutShort(input) ? fateAtEarlyEnd() : fates.of(input, cell.wasPaused());
             traced.put(cell, new TracedCell(history, cell, traces.get(input), fate, fates.copies(input)));
         }
     }

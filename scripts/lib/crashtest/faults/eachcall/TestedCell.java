@@ -14,6 +14,11 @@ import scripts.lib.crashtest.history.Op;
  */
 @Op("call-fault")
 public record TestedCell(int number, CallFault fault, Optional<Integer> input, Optional<String> gap) implements Entry {
+    /** No instance is paused for a call that the application didn't make. */
+    boolean wasPaused() {
+        return fault == CallFault.PAUSE && !gap.flatMap(Gap::named).equals(Optional.of(Gap.NOT_REACHED));
+    }
+
     @Override
     public void exempt(Exemptions exemptions, int period) {
         input.ifPresent(exemptions::tellOwnStory);

@@ -18,7 +18,7 @@ import scripts.lib.crashtest.run.Families;
  * Plants a history from one line of a table, such as "feed 2; out a b / feed 1; out c". A slash ends a period, and so
  * does the end of the script, unless its last step is "abort". A step that starts with an output's name writes there.
  */
-final class RunScript {
+public final class RunScript {
     private static final Set<String> OUTPUTS = Set.of("sink", "out", "audit", "dlq", "retry");
 
     private final List<String> options;
@@ -55,7 +55,7 @@ final class RunScript {
     }
 
     /** The options name the outputs and the settings, and also apply to the scripts of the reference runs. */
-    static History history(String options, String script, String... references) {
+    public static History history(String options, String script, String... references) {
         RunScript run = new RunScript(List.of(options.split(" ")));
         String steps = script.replace(" / ", "; drain; ") + (script.endsWith("abort") ? "" : "; drain; complete");
         Stream.of(steps.split("; ")).forEach(run::perform);

@@ -90,6 +90,8 @@ public final class FaultScript {
                         words[0].equals("connects"), List.of(words).subList(1, words.length), Optional.empty()));
             case "outage" ->
                 List.of(new Entry.Fault("Outage of " + words[1], "Outage", "down", Entry.FaultTarget.DEPENDENCY, 1));
+            case "kill-node" ->
+                List.of(new Entry.Fault("Kill the " + words[1], "Kill", "kill", Entry.FaultTarget.CLUSTER, 1));
             case "hung", "hung-too-long" ->
                 List.of(new HungCall.Blocked("db: INSERT", 30_000, words[0].equals("hung-too-long")));
             case "hold", "hold-until-commit" ->

@@ -41,6 +41,7 @@ class DependencyVerdictsTest {
             out | uses db / feed 1; hit b INSERT |
             out | uses db / feed 1; call b INSERT | An outage of db. Add the step 'down db for 3s'.
             out | uses db; uses api / feed 1; outage db | An outage of api.
+            out | uses coordinator / feed 1; kill-node coordinator | An outage of coordinator.
             out faultless | uses db |
             """)
     void aDependencyWithoutAFaultIsListedAsNotTested(String options, String steps, String text) {

@@ -86,6 +86,7 @@ public final class ReferenceCheck implements HistoryCheck {
         }
 
         Differences differences = actual.compareWith(reference, byPeriod);
+        addDuplicatesOf(deadLetters, history, differences);
         List<Finding> findings = reportRecords(history, differences);
         String advice = " Give each input record a value that makes its output unique.";
         if (reference.hasEqualRecords() && !byPeriod && differences.total(Differences.Kind.DUPLICATED) > 0) {
@@ -109,6 +110,23 @@ public final class ReferenceCheck implements HistoryCheck {
                 .filter(copies::isDeadLettered)
                 .boxed()
                 .collect(Collectors.toSet());
+    }
+
+    /** The output of a dead-lettered record may differ from that of the reference run, but it mustn't be repeated. */
+    private static void addDuplicatesOf(Set<Integer> deadLetters, History history, Differences differences) {
+        if (deadLetters.isEmpty()) {
+            return;
+        }
+
+        IdCopies actual = new IdCopies(history);
+        IdCopies reference = new IdCopies(history.references.get(0));
+        for (int input : deadLetters) {
+            if (reference.isAnywhere(input)) {
+                actual.duplicatePeriods(input, 1).stream()
+                        .skip(reference.duplicatePeriods(input, 1).size())
+                        .forEach(period -> differences.add(Differences.Kind.DUPLICATED, List.of(period), history.inputs.id(input)));
+            }
+        }
     }
 
     private static List<Finding> reportRecords(History history, Differences differences) {

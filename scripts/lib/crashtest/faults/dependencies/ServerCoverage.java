@@ -10,7 +10,6 @@ import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
-import scripts.lib.faults.model.Fault;
 
 /** Lists the servers that got no fault. */
 final class ServerCoverage {

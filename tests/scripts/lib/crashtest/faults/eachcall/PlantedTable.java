@@ -11,9 +11,9 @@ import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.story.Story;
 
 /** The findings about a table of calls. The record a comes before the first fault, and the table gets b, c and d. */
-record PlantedTable(History history) {
+public record PlantedTable(History history) {
     /** With the option "dual", the application writes every record to both the sink and the topic. */
-    static PlantedTable of(String options, String steps, String... references) {
+    public static PlantedTable of(String options, String steps, String... references) {
         String start = "feed 1; out a; commit 1" + (options.contains("dual") ? "; insert a; mirrored" : "");
         String prefix = start + " / feed 3; ";
         return new PlantedTable(FaultScript.history(
@@ -23,7 +23,7 @@ record PlantedTable(History history) {
     }
 
     /** Hits the only call for the record b. The step "end" ends the fault, and may name a gap. */
-    static PlantedTable ofCell(String options, String fault, String steps, String... references) {
+    public static PlantedTable ofCell(String options, String fault, String steps, String... references) {
         String end = fault.equals("crash") ? "point b INSERT" : "cell b 1 " + fault;
         String start = "table " + fault + " INSERT; deliver b; hit b INSERT; ";
         return of(options, start + steps.replaceFirst("\\bend\\b", end), references);

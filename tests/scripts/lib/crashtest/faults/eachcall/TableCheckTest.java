@@ -116,4 +116,17 @@ class TableCheckTest {
 
         assertContains("only 20 of 23 calls", run.all(Finding.Note.class));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            out b c d | out b c d; dlq b | PASS
+            out b c d | out b b c d; dlq b | FAIL
+            out b c d | out c d; dlq b b | FAIL
+            out b b c d | out b b c d; dlq b | PASS
+            """)
+    void aDeadLetterDoesNotHideADuplicate(String reference, String output, Verdict.Result result) {
+        PlantedTable run = PlantedTable.ofCell("records dlq exactly-once", "error", "end; " + output, reference);
+
+        assertEquals(result, Families.judge(run.history()).result());
+    }
 }

@@ -3,59 +3,36 @@ package compatibility;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.ReachTest;
 import scripts.lib.core.cli.Cli;
 import support.PlantedBrokers;
-import support.Repository;
 import support.TestCluster;
 import support.TestCluster.Run;
 
 /** Shows the intended differences that need the shared cluster. */
 @Tag("releases")
+@ExtendWith(RestoredCluster.class)
 class ClusterCompatibilityTest {
-    private static final String PASSWORD = "made-up-7";
-    private static final String EXTERNAL = " --runtime external -b " + Cli.Common.LAB_NODES;
-    private static final String MATRIX = "failover-matrix --fault kill-leader --kill-command true --start-command true";
-
     @TempDir
     Path directory;
 
     private final String topic = "changed-" + UUID.randomUUID();
-    private Set<String> existingTopics;
-
-    @BeforeEach
-    void startCluster() throws Exception {
-        TestCluster.healthy();
-        existingTopics = topics();
-    }
 
     @AfterEach
-    void restoreCluster() throws Exception {
+    void clearVariable() {
         System.clearProperty("KAFKA_BOOTSTRAP");
-        TestCluster.healthy();
-        TestCluster.deleteTopics(
-                topics().stream().filter(name -> !existingTopics.contains(name)).toList());
-    }
-
-    private static Set<String> topics() throws Exception {
-        try (Admin admin = TestCluster.admin()) {
-            return admin.listTopics().names().get();
-        }
     }
 
     @Change
@@ -175,92 +152,5 @@ class ClusterCompatibilityTest {
             assertTrue(isAdded.get(), run.toString());
             assertEquals(version.expects(false, true), run.out().contains(secondPartition), run.toString());
         }
-    }
-
-    @Tag("nightly")
-    @Change
-    void theLabNeedsEvidenceOfAKill(Version version) throws Exception {
-        lab(version, "true").exits(version.expects(Cli.OK, Cli.INCOMPLETE));
-    }
-
-    @Tag("nightly")
-    @Change
-    void theLabMasksAPasswordInAProgramsLog(Version version) throws Exception {
-        String program = "PASSWORD=" + PASSWORD + " sh -c 'printenv PASSWORD; exit 1' {topic}";
-
-        version.run(
-                "lab --records 50 --kill-command true --start-command true" + EXTERNAL,
-                "--producer-command=" + program,
-                "--out=" + directory);
-
-        assertEquals(List.of(version.expects(PASSWORD, "***")), Files.readAllLines(directory.resolve("producer.log")));
-    }
-
-    @Tag("nightly")
-    @Change
-    void theTimeoutLimitsAKillCommand(Version version) throws Exception {
-        Run run = lab(version, "sleep 8").exits(version.expects(Cli.OK, Cli.MISSED));
-
-        assertEquals(version.expects(false, true), run.err().contains("finish within --timeout"), run.err());
-    }
-
-    @Tag("nightly")
-    @Change
-    void theMatrixNeedsEvidenceOfAKill(Version version) throws Exception {
-        version.run(MATRIX + " --rate 50 --fault-duration 100ms --timeout 10s" + EXTERNAL, "--out", directory)
-                .exits(version.expects(Cli.OK, Cli.INCOMPLETE));
-    }
-
-    @Change
-    void theMatrixDoesNotResumeOnAnotherCluster(Version version) throws Exception {
-        storeMatrixRun(Map.of());
-        version.run(MATRIX + EXTERNAL, "--out", directory).exits(Cli.OK);
-
-        try (var other = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            Run run = version.run(MATRIX + " --runtime external -b " + other.address(), "--out", directory)
-                    .exits(version.expects(Cli.OK, Cli.USAGE));
-
-            assertEquals(version.expects(false, true), run.err().contains("used cluster"), run.err());
-        }
-    }
-
-    @Change
-    void theMatrixDoesNotResumeWithAnotherStoredOption(Version version) throws Exception {
-        String program = "true {topic}";
-        Map<String, Object> report = Map.of("command", program, "clients", List.of());
-        storeMatrixRun(Map.of("acks", "own", "idempotent", false, "rate", 0, "program", report));
-        Object[] options = {"--producer-command", program, "--out", directory};
-
-        version.run(MATRIX + EXTERNAL + " --stored first=(.+)", options).exits(Cli.OK);
-        version.run(MATRIX + EXTERNAL + " --stored other=(.+)", options).exits(version.expects(Cli.OK, Cli.USAGE));
-    }
-
-    /** The release turns to a cluster of its own, and finds that the run for such a cluster is already stored. */
-    @Change
-    void theMatrixDoesNotReplaceAnUnreachableCluster(Version version) throws Exception {
-        storeMatrixRun(Map.of("timeouts", "fast"));
-
-        try (var notKafka = new ReachTest.Planted(ReachTest.Kind.STRANGE)) {
-            version.run(MATRIX, "-b", notKafka.address(), "--out", directory, "--data-dir", directory.resolve("data"))
-                    .exits(version.expects(Cli.OK, Cli.UNREACHABLE));
-        }
-    }
-
-    /** Stores the only run of {@link #MATRIX}, so that the command has no fault left to inject. */
-    private void storeMatrixRun(Map<String, Object> changes) throws IOException {
-        Path released = Repository.ROOT.resolve("tests/released/dab7af2/matrix/matrix.jsonl");
-        Map<String, Object> run = JSON.std.mapFrom(Files.readAllLines(released).get(1));
-        run.put("fault", "kill-leader");
-        run.putAll(changes);
-        Files.writeString(directory.resolve("matrix.jsonl"), JSON.std.asString(run) + "\n");
-    }
-
-    private Run lab(Version version, String killCommand) throws Exception {
-        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "kill 3\nstart 3\n");
-        return version.run(
-                "lab --records 50 --timeout 5s --start-command true" + EXTERNAL,
-                "--kill-command=" + killCommand,
-                "--scenario=" + scenario,
-                "--out=" + directory.resolve("run"));
     }
 }

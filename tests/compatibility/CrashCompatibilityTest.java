@@ -1,20 +1,17 @@
 package compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.ReachTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import support.Repository;
@@ -37,30 +34,12 @@ class CrashCompatibilityTest {
         lines.add("{\"op\":\"end\",\"ending\":\"aborted\",\"inputs\":12,\"log\":[]}");
         Files.write(directory.resolve("history.jsonl"), lines);
 
-        Event records = checkHistory(version.release()).object("records").orElseThrow();
+        Event records = new CrashInternals(version.release())
+                .checkHistory(directory)
+                .object("records")
+                .orElseThrow();
 
         assertEquals(version.expects(10L, 12L), records.whole("arrived"));
-    }
-
-    /** No command checks a stored history again, so this calls the release's classes. */
-    private Event checkHistory(Release release) throws Exception {
-        Object codec = release.load("scripts.lib.crashtest.run.Families")
-                .getField("CODEC")
-                .get(null);
-        Object history = call(release, "history.HistoryFile", "read", directory, codec);
-        Object judgement = call(release, "run.Families", "judge", history);
-        Object result = call(release, "report.ResultBuilder", "from", judgement);
-        Object fields = call(release, "report.ResultJson", "write", result);
-        return new Event(JSON.std.mapFrom(
-                JSON.std.asString(fields.getClass().getMethod("asMap").invoke(fields))));
-    }
-
-    private static Object call(Release release, String className, String name, Object... arguments) throws Exception {
-        return Stream.of(release.load("scripts.lib.crashtest." + className).getMethods())
-                .filter(method -> method.getName().equals(name) && method.getParameterCount() == arguments.length)
-                .findFirst()
-                .orElseThrow()
-                .invoke(null, arguments);
     }
 
     @Tag("nightly")
@@ -81,10 +60,21 @@ class CrashCompatibilityTest {
     @Tag("nightly")
     @Change
     void aCommitOfTheLastOffsetEndsWithAWarning(Version version) throws Exception {
-        List<String> command =
-                command("--compare records --rate 20 --timeout 10s", scenario("crash app"), LastOffsetApp.class);
+        assertLastOffsetWarning(version, "records", version.expects(Cli.INCOMPLETE, Cli.OK));
+    }
 
-        Run run = version.release().run(command, output -> false).exits(version.expects(Cli.INCOMPLETE, Cli.OK));
+    @Tag("nightly")
+    @Change
+    void aCommitOfTheLastOffsetGetsAWarningIfIdsAreCompared(Version version) throws Exception {
+        assertLastOffsetWarning(version, "ids", Cli.OK);
+    }
+
+    /** The application writes before it commits, so no output can be late. */
+    private void assertLastOffsetWarning(Version version, String comparison, int exitCode) throws Exception {
+        String options = "--rate 20 --timeout 10s --output-delay 1s --compare " + comparison;
+        List<String> command = command(options, scenario("crash app"), LastOffsetApp.class);
+
+        Run run = version.release().run(command, output -> false).exits(exitCode);
 
         String lastLine = run.out().lines().reduce("", (earlier, later) -> later);
         assertEquals(
@@ -93,36 +83,28 @@ class CrashCompatibilityTest {
                 lastLine);
     }
 
-    /** The run is interrupted once it has saved its steps. */
-    @Tag("nightly")
     @Change
-    void theScenarioForDependenciesRebalancesDuringAnOutage(Version version) throws Exception {
-        Path steps = directory.resolve("run/scenario.txt");
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.start();
-        try {
-            int port = server.getAddress().getPort();
-            List<String> command = command(
-                    "--instances 2 --rate 20 --dependency api=127.0.0.1:" + port, "dependencies", SampleApp.class);
-            command.addAll(List.of("{state}", "connects-to-{api}"));
+    void twoScenariosRebalanceSeveralInstancesDuringAnOutage(Version version) throws Exception {
+        var internals = new CrashInternals(version.release());
+        try (var api = new ReachTest.Planted(ReachTest.Kind.STRANGE)) {
+            String options = " --input in --output out --dependency api=" + api.address() + " -- true {api}";
 
-            version.release()
-                    .run(command, output -> steps.toFile().length() > 0)
-                    .exits(Cli.INTERRUPTED);
-        } finally {
-            server.stop(0);
+            for (String scenario : List.of("dependencies", "all")) {
+                String several = internals.describeSteps(scenario, "--instances 2" + options);
+                String single = internals.describeSteps(scenario, "--instances 1" + options);
+
+                assertTrue(several.contains("down api for"), several);
+                assertEquals(version.expects(false, true), several.contains("down api until rebalance"), several);
+                assertFalse(single.contains("until rebalance"), single);
+            }
         }
-
-        String text = Files.readString(steps);
-        assertTrue(text.contains("down api for"), text);
-        assertEquals(version.expects(false, true), text.contains("down api until rebalance"), text);
     }
 
     private Path scenario(String step) throws IOException {
         return Files.writeString(directory.resolve("steps.txt"), "set nodes 1\n" + step + "\n");
     }
 
-    private List<String> command(String options, Object scenario, Class<?> application) throws IOException {
+    private List<String> command(String options, Path scenario, Class<?> application) throws IOException {
         Path script = Files.writeString(
                 directory.resolve("app.sh"), "exec " + Inputs.javaCommand() + " " + application.getName() + " \"$@\"");
         List<String> command = new ArrayList<>(Version.words("crash-test --input in --output out " + options));

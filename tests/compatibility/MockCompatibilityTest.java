@@ -86,6 +86,9 @@ class MockCompatibilityTest {
         String err = version.run("lab --scenario no-such-file").exits(Cli.USAGE).err();
 
         assertTrue(err.contains(version.expects("no-such-file", "KAFKA_BOOTSTRAP names the cluster")), err);
+
+        Run embedded = version.run("lab --scenario no-such-file --runtime embedded");
+        assertTrue(embedded.exits(Cli.USAGE).err().contains("no-such-file"), embedded.err());
     }
 
     @Change
@@ -100,6 +103,9 @@ class MockCompatibilityTest {
         assertEquals(version.expects(true, false), out.startsWith("controller 2"), out);
         assertEquals(
                 version.expects(7L, 5L), topics.stream().filter(out::contains).count(), out);
+
+        Run json = version.run("watch-isr --once --json" + connection).exits(Cli.OK);
+        assertTrue(topics.stream().allMatch(json.out()::contains), json.out());
     }
 
     @Change

@@ -2,6 +2,7 @@ package compatibility;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ record CrashInternals(Release release) {
         Class<?> type = target instanceof Class<?> named ? named : target.getClass();
         Method method = Stream.of(type.getDeclaredMethods())
                 .filter(declared -> declared.getName().equals(name) && declared.getParameterCount() == arguments.length)
+                .filter(declared -> !Modifier.isPrivate(declared.getModifiers()))
                 .findFirst()
                 .orElseThrow();
 

@@ -62,11 +62,11 @@ class DockerCompatibilityTest {
     /** The missing scenario stops the lab after it has chosen its runtime. */
     @Change
     void theLabLooksForContainersOnlyWithoutADataDirectory(Version version) throws Exception {
-        version.run("lab --scenario no-such-file --data-dir", directory).exits(Cli.USAGE);
+        version.run("lab --runtime auto --scenario no-such-file --data-dir", directory).exits(Cli.USAGE);
         assertEquals(version.expects(true, false), hasRequest);
 
         hasRequest = false;
-        version.run("lab --scenario no-such-file").exits(Cli.USAGE);
+        version.run("lab --runtime auto --scenario no-such-file").exits(Cli.USAGE);
         assertTrue(hasRequest);
     }
 

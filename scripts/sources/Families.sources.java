@@ -93,7 +93,9 @@
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyFault.java
 //SOURCES ../lib/crashtest/faults/dependencies/DependencyUse.java
 //SOURCES ../lib/crashtest/faults/dependencies/HungCall.java
+//SOURCES ../lib/crashtest/faults/dependencies/HungCallCheck.java
 //SOURCES ../lib/crashtest/faults/dependencies/RebalanceOutage.java
+//SOURCES ../lib/crashtest/faults/dependencies/ServerCoverage.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxic.java
 //SOURCES ../lib/crashtest/faults/dependencies/Toxics.java
 //SOURCES ../lib/crashtest/faults/downtime/Downtime.java
@@ -134,6 +136,7 @@
 //SOURCES ../lib/crashtest/faults/process/CrashTrigger.java
 //SOURCES ../lib/crashtest/faults/process/ProcessFaults.java
 //SOURCES ../lib/crashtest/faults/process/WriteHold.java
+//SOURCES ../lib/crashtest/faults/process/WriteHoldCheck.java
 //SOURCES ../lib/crashtest/history/Compare.java
 //SOURCES ../lib/crashtest/history/Entry.java
 //SOURCES ../lib/crashtest/history/EntryCodec.java

@@ -62,7 +62,8 @@ class DockerCompatibilityTest {
     /** The missing scenario stops the lab after it has chosen its runtime. */
     @Change
     void theLabLooksForContainersOnlyWithoutADataDirectory(Version version) throws Exception {
-        version.run("lab --runtime auto --scenario no-such-file --data-dir", directory).exits(Cli.USAGE);
+        version.run("lab --runtime auto --scenario no-such-file --data-dir", directory)
+                .exits(Cli.USAGE);
         assertEquals(version.expects(true, false), hasRequest);
 
         hasRequest = false;

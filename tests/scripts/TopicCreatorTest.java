@@ -1,15 +1,13 @@
 package scripts;
 
-import org.apache.kafka.clients.admin.AbstractOptions;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.AbstractOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -200,7 +200,8 @@ class TopicCreatorTest {
                 ((AbstractOptions<?>) args[args.length - 1]).timeoutMs(1);
                 return method.invoke(silent, args);
             };
-            var admin = (Admin) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Admin.class}, silentUntilThirdAttempt);
+            var admin = (Admin) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Admin.class}, silentUntilThirdAttempt);
 
             List<ReadyTopic> ready = new CreateTopic.Creator(admin, clients, settings, topic -> {}).create();
 

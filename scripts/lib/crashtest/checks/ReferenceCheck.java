@@ -124,7 +124,8 @@ public final class ReferenceCheck implements HistoryCheck {
             if (reference.isAnywhere(input)) {
                 actual.duplicatePeriods(input, 1).stream()
                         .skip(reference.duplicatePeriods(input, 1).size())
-                        .forEach(period -> differences.add(Differences.Kind.DUPLICATED, List.of(period), history.inputs.id(input)));
+                        .forEach(period -> differences.add(
+                                Differences.Kind.DUPLICATED, List.of(period), history.inputs.id(input)));
             }
         }
     }

@@ -52,8 +52,7 @@ final class TableCheck implements HistoryCheck {
             reader.traced()
                     .forEach(
                             cell -> cell.uncheckedRepetitions().forEach(call -> repeated.add("'" + call.name() + "'")));
-            if (reader.traced().stream()
-                    .anyMatch(cell -> cell.tested().wasPaused() && cell.fate() == Fate.REORDERED)) {
+            if (reader.traced().stream().anyMatch(cell -> cell.tested().wasPaused() && cell.fate() == Fate.REORDERED)) {
                 findings.add(new Finding.Failure(
                         "A paused instance stored an old record after a newer one of the same key.",
                         Set.of(period.number)));

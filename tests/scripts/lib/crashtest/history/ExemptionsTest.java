@@ -17,18 +17,18 @@ class ExemptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            out b c d | PASS | All 4 input records
-            bad c; out b d | PASS | All 3 valid input records
-            bad c; out b d c c | PASS | no duplicates
-            bad c; out d | FAIL | 1 of 3 input records never reached
-            repeat b; out b b d | PASS | no duplicates
-            repeat b; out b b b d | FAIL | duplicate
-            repeat b; out b d d | FAIL | duplicate
-            repeat b; out d | FAIL | never reached
-            bad c; unblock c b; out d | PASS | 2 of 3 valid input records
-            bad c; unblock c b; out b | FAIL | never reached
-            bad c; unblock c b; out b b d | FAIL | duplicate
-            """)
+        out b c d | PASS | All 4 input records
+        bad c; out b d | PASS | All 3 valid input records
+        bad c; out b d c c | PASS | no duplicates
+        bad c; out d | FAIL | 1 of 3 input records never reached
+        repeat b; out b b d | PASS | no duplicates
+        repeat b; out b b b d | FAIL | duplicate
+        repeat b; out b d d | FAIL | duplicate
+        repeat b; out d | FAIL | never reached
+        bad c; unblock c b; out d | PASS | 2 of 3 valid input records
+        bad c; unblock c b; out b | FAIL | never reached
+        bad c; unblock c b; out b b d | FAIL | duplicate
+        """)
     void anExemptionCoversOnlyItsOwnRecords(String steps, Verdict.Result result, String text) {
         Judgement run = FaultScript.judge("out exactly-once", START + steps);
 
@@ -57,12 +57,13 @@ class ExemptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            point b INSERT | lost by a crash before call 1
-            table error INSERT; cell b 1 error | lost by a temporary error at call 1
-            bad c; deliver b d; commit 4 | although only one record was bad
-            """)
+        point b INSERT | lost by a crash before call 1
+        table error INSERT; cell b 1 error | lost by a temporary error at call 1
+        bad c; deliver b d; commit 4 | although only one record was bad
+        """)
     void aLossHasOneStoryWhichNamesItsFault(String steps, String text) {
-        assertContains(text, FaultScript.judge("out", START + steps + "; out c d").all(Finding.Cause.class));
+        assertContains(
+                text, FaultScript.judge("out", START + steps + "; out c d").all(Finding.Cause.class));
     }
 
     @ParameterizedTest

@@ -15,38 +15,38 @@ import scripts.lib.crashtest.faults.FaultScript;
 class BadRecordCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            out | out b | skipped
-            out | out b c | passed on
-            out | out no-id | passed on
-            out | rejected c | rejected
-            out sink | insert c | passed on
-            out dlq | dlq c | dead-lettered to dlq
-            out dlq | dlq no-id | dead-lettered to dlq
-            out dlq | out c; dlq c | dead-lettered to dlq
-            out | write dlq c ACKNOWLEDGED | dead-lettered to dlq
-            out | write other c ACKNOWLEDGED | sent to other
-            out | write other c REJECTED | skipped
-            out | write out c ACKNOWLEDGED_IN_TRANSACTION | skipped
-            out | reads retry; write retry c ACKNOWLEDGED | sent to retry
-            out dlq | reads retry; write retry c ACKNOWLEDGED; dlq c | dead-lettered to dlq
-            out | write audit c ACKNOWLEDGED; out c | passed on
-            out | write dlq c ACKNOWLEDGED; write audit c ACKNOWLEDGED | dead-lettered to dlq
-            """)
+        out | out b | skipped
+        out | out b c | passed on
+        out | out no-id | passed on
+        out | rejected c | rejected
+        out sink | insert c | passed on
+        out dlq | dlq c | dead-lettered to dlq
+        out dlq | dlq no-id | dead-lettered to dlq
+        out dlq | out c; dlq c | dead-lettered to dlq
+        out | write dlq c ACKNOWLEDGED | dead-lettered to dlq
+        out | write other c ACKNOWLEDGED | sent to other
+        out | write other c REJECTED | skipped
+        out | write out c ACKNOWLEDGED_IN_TRANSACTION | skipped
+        out | reads retry; write retry c ACKNOWLEDGED | sent to retry
+        out dlq | reads retry; write retry c ACKNOWLEDGED; dlq c | dead-lettered to dlq
+        out | write audit c ACKNOWLEDGED; out c | passed on
+        out | write dlq c ACKNOWLEDGED; write audit c ACKNOWLEDGED | dead-lettered to dlq
+        """)
     void theRowSaysWhereABadRecordEnded(String options, String steps, String note) {
         assertEquals(rowNote(note), check(options, "feed 1; out a / feed 2; bad c; " + steps));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            out | out a | out b | skipped
-            out | out a | out b b | passed on
-            out dlq | out a | out b; dlq b | dead-lettered to dlq
-            out dlq | out a | dlq b | skipped
-            out sink | out a; insert a; mirrored | out b; insert b | skipped
-            out sink | out a; insert a; mirrored | out b b; insert b | passed on
-            out audit records | out a; audit a | out b; audit b | skipped
-            out | out a; write audit a ACKNOWLEDGED | out b; write audit b ACKNOWLEDGED | skipped
-            """)
+        out | out a | out b | skipped
+        out | out a | out b b | passed on
+        out dlq | out a | out b; dlq b | dead-lettered to dlq
+        out dlq | out a | dlq b | skipped
+        out sink | out a; insert a; mirrored | out b; insert b | skipped
+        out sink | out a; insert a; mirrored | out b b; insert b | passed on
+        out audit records | out a; audit a | out b; audit b | skipped
+        out | out a; write audit a ACKNOWLEDGED | out b; write audit b ACKNOWLEDGED | skipped
+        """)
     void theOutputOfTheOriginalDoesNotCountForARepeatedEvent(String options, String usual, String steps, String note) {
         assertEquals(rowNote(note), check(options, "feed 1; " + usual + " / feed 2; repeat b; " + steps));
     }
@@ -71,9 +71,9 @@ class BadRecordCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            BAD_RECORD | INCOMPLETE | stopped at a bad record at offset 1 of in-0 (ID b)
-            TOO_LONG | FAIL |
-            """)
+        BAD_RECORD | INCOMPLETE | stopped at a bad record at offset 1 of in-0 (ID b)
+        TOO_LONG | FAIL |
+        """)
     void aStopThatEndsTheRunFailsOnlyWithMaxStall(String stall, Verdict.Result result, String doubt) {
         String script = "feed 1; out a / feed 1; bad b; stall " + stall + " b; abort";
 

@@ -31,7 +31,10 @@ public record PlantedTable(History history) {
 
     <T> List<T> all(Class<T> kind) {
         return new TableCheck()
-                .check(history).stream().filter(kind::isInstance).map(kind::cast).toList();
+                .check(history).stream()
+                        .filter(kind::isInstance)
+                        .map(kind::cast)
+                        .toList();
     }
 
     CallTable table() {

@@ -23,13 +23,13 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cell b 1 error; cell c 2 error | PASS | despite 2 faults
-            cell b 1 error; cell c 2 error no-error | PASS | despite 1 fault,
-            cell b 1 error | INCOMPLETE | --fail-fast ended the table
-            """)
+        cell b 1 error; cell c 2 error | PASS | despite 2 faults
+        cell b 1 error; cell c 2 error no-error | PASS | despite 1 fault,
+        cell b 1 error | INCOMPLETE | --fail-fast ended the table
+        """)
     void onlyAFinishedTablePassesAndEachResultCountsAsAFault(String cells, Verdict.Result result, String text) {
-        Judgement run =
-                Families.judge(PlantedTable.of("ids", "table error INSERT SEND; out b c d; " + cells).history());
+        Judgement run = Families.judge(PlantedTable.of("ids", "table error INSERT SEND; out b c d; " + cells)
+                .history());
 
         assertEquals(result, run.result());
         assertContains(text, List.of(run.lastLine()));
@@ -37,23 +37,24 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            pause | hit b INSERT; call b INSERT 2; cell b 1 pause; out b c b d | FAIL
-            pause | hit b INSERT; call b INSERT 2; cell b 1 pause; out b c b c d | PASS
-            pause | cell b 1 pause not-reached; out b c b d | PASS
-            error | hit b INSERT; cell b 1 error; out b c b d | PASS
-            """)
+        pause | hit b INSERT; call b INSERT 2; cell b 1 pause; out b c b d | FAIL
+        pause | hit b INSERT; call b INSERT 2; cell b 1 pause; out b c b c d | PASS
+        pause | cell b 1 pause not-reached; out b c b d | PASS
+        error | hit b INSERT; cell b 1 error; out b c b d | PASS
+        """)
     void onlyAPausedInstanceMustNotRepeatAnOldRecordAfterANewerOne(String fault, String steps, Verdict.Result result) {
-        History history = PlantedTable.of("one-key", "table " + fault + " INSERT; " + steps).history();
+        History history = PlantedTable.of("one-key", "table " + fault + " INSERT; " + steps)
+                .history();
 
         assertEquals(result, Families.judge(history).result());
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ids | end; call b INSERT | may have repeated 'db: INSERT' |
-            exactly-once | end; call b INSERT | may have repeated 'db: INSERT' | wasn't checked
-            exactly-once | end | |
-            """)
+        ids | end; call b INSERT | may have repeated 'db: INSERT' |
+        exactly-once | end; call b INSERT | may have repeated 'db: INSERT' | wasn't checked
+        exactly-once | end | |
+        """)
     void anUncheckedRepetitionLimitsOnlyAnExactlyOncePass(String options, String steps, String note, String caveat) {
         PlantedTable run = PlantedTable.ofCell(options, "lost-response", steps + "; out b");
 
@@ -73,10 +74,10 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            table stop INSERT; cell e 1 stop | 1
-            table error INSERT; cell e 1 error | 2
-            table stop UPDATE; cell e 1 stop | 2
-            """)
+        table stop INSERT; cell e 1 stop | 1
+        table error INSERT; cell e 1 error | 2
+        table stop UPDATE; cell e 1 stop | 2
+        """)
     void stepsShareARowOnlyForDifferentFaultsAtTheSameCall(String secondStep, int rows) {
         PlantedTable run = PlantedTable.of("ids", "table error INSERT; cell b 1 error; out b / feed 1; " + secondStep);
 
@@ -86,24 +87,24 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            table error INSERT; cell b 1 error |
-            table overtaken SEND; cell - 1 overtaken keeps-order |
-            table error,pause INSERT; cell b 1 error; cell - 1 pause one-instance | 1 cell under PAUSE. This needs
-            table error,stop,pause INSERT; cell b 1 error | 2 cells under STOP and PAUSE.
-            table error INSERT+UPDATE; cell b 1 error | A fault at 'UPDATE' alone
-            table error -INSERT+UPDATE SEND; cell b 2 error |
-            table error POST POST; cell b 1 error; cell c 2 error | Errors inside a successful response from api
-            """)
+        table error INSERT; cell b 1 error |
+        table overtaken SEND; cell - 1 overtaken keeps-order |
+        table error,pause INSERT; cell b 1 error; cell - 1 pause one-instance | 1 cell under PAUSE. This needs
+        table error,stop,pause INSERT; cell b 1 error | 2 cells under STOP and PAUSE.
+        table error INSERT+UPDATE; cell b 1 error | A fault at 'UPDATE' alone
+        table error -INSERT+UPDATE SEND; cell b 2 error |
+        table error POST POST; cell b 1 error; cell c 2 error | Errors inside a successful response from api
+        """)
     void theLimitsOfTheTableAreListedAsNotTested(String steps, String text) {
         assertContains(text, PlantedTable.of("ids", steps).all(Finding.Untested.class));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            point c UPDATE |
-            unreached-point c UPDATE | 1 of 2 crash points
-            unreached-point c UPDATE / feed 1; table error -INSERT -UPDATE SEND; cell e 3 error | 1 of 2 crash points
-            """)
+        point c UPDATE |
+        unreached-point c UPDATE | 1 of 2 crash points
+        unreached-point c UPDATE / feed 1; table error -INSERT -UPDATE SEND; cell e 3 error | 1 of 2 crash points
+        """)
     void theLastLineCountsTheUnreachedCrashPoints(String steps, String text) {
         PlantedTable run = PlantedTable.of("ids", "table crash INSERT UPDATE -SEND; point b INSERT; " + steps);
 
@@ -119,11 +120,11 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            out b c d | out b c d; dlq b | PASS
-            out b c d | out b b c d; dlq b | FAIL
-            out b c d | out c d; dlq b b | FAIL
-            out b b c d | out b b c d; dlq b | PASS
-            """)
+        out b c d | out b c d; dlq b | PASS
+        out b c d | out b b c d; dlq b | FAIL
+        out b c d | out c d; dlq b b | FAIL
+        out b b c d | out b b c d; dlq b | PASS
+        """)
     void aDeadLetterDoesNotHideADuplicate(String reference, String output, Verdict.Result result) {
         PlantedTable run = PlantedTable.ofCell("records dlq exactly-once", "error", "end; " + output, reference);
 

@@ -46,12 +46,12 @@ class TableReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            cell c 2 error | skipped ended-early
-            cell c 2 error; stall STUCK c | stalled
-            cell c 2 error ended-early; stall STUCK c | stalled ended-early
-            cell c 2 error; stall STUCK c leaderless | skipped ended-early
-            cell z 2 error | skipped ended-early
-            """)
+        cell c 2 error | skipped ended-early
+        cell c 2 error; stall STUCK c | stalled
+        cell c 2 error ended-early; stall STUCK c | stalled ended-early
+        cell c 2 error; stall STUCK c leaderless | skipped ended-early
+        cell z 2 error | skipped ended-early
+        """)
     void theLastRecordOfAnAbortedRunIsNotLost(String steps, String cell) {
         PlantedTable run =
                 PlantedTable.of("ids", "table error INSERT UPDATE SEND; cell b 1 error; out b; " + steps + "; abort");
@@ -64,8 +64,11 @@ class TableReaderTest {
         History history = PlantedTable.of("ids", "table error INSERT SEND; cell b 1 error; cell c 2 error; abort")
                 .history();
 
-        var reader = new TableReader(history, new Fates(history), history.periods().get(1), OptionalInt.of(2));
+        var reader =
+                new TableReader(history, new Fates(history), history.periods().get(1), OptionalInt.of(2));
 
-        assertContains("ID c was lost", reader.traced().stream().map(cell -> cell.headline("SEND")).toList());
+        assertContains(
+                "ID c was lost",
+                reader.traced().stream().map(cell -> cell.headline("SEND")).toList());
     }
 }

@@ -13,10 +13,10 @@ import scripts.lib.crashtest.faults.FaultScript;
 class WriteHoldCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            hold-until-commit 1000 5000 | |
-            hold 5000 5000 | no commit during the hold |
-            hold 35000 60000 | no commit during the hold | commits only every 60 s
-            """)
+        hold-until-commit 1000 5000 | |
+        hold 5000 5000 | no commit during the hold |
+        hold 35000 60000 | no commit during the hold | commits only every 60 s
+        """)
     void aHoldWithoutACommitIsUntestedIfItIsShorterThanTheCommitInterval(String hold, String note, String untested) {
         Judgement run = FaultScript.judge("out", "feed 1; out a / feed 1; " + hold + "; out b");
 

@@ -1,5 +1,6 @@
 package compatibility;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -152,6 +153,7 @@ class ExperimentCompatibilityTest {
         assertAll(Stream.of(names).map(name -> () -> {
             String text = Files.readString(parent.resolve(name));
             assertEquals(version.expects(true, false), text.contains(PASSWORD), name);
+            assertFalse(text.isBlank(), name);
         }));
     }
 

@@ -35,6 +35,7 @@ class TableCompatibilityTest {
                 check(version, table).objects("calls").get(0).objects("cells").get(0);
 
         assertEquals(version.expects("duplicated", "dead-letter"), cell.text("result"));
+        assertEquals(version.expects(2L, 1L), cell.whole("copies"));
     }
 
     @Change

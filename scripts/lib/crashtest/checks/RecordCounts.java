@@ -12,18 +12,23 @@ import scripts.lib.crashtest.history.History;
 /** Counts the copies of each output record in each period. Records are equal if their topic, key and value are. */
 final class RecordCounts {
     private final Map<String, int[]> copiesByPeriod = new LinkedHashMap<>();
+    private final Map<DeadLetteredOutput, int[]> deadLetteredCopies = new LinkedHashMap<>();
+    private final Set<Integer> deadLetteredInputs;
     private final int periods;
     private final boolean isSettled;
 
-    /** @param ignoredInputs the input records whose output doesn't count */
-    RecordCounts(History history, Set<Integer> ignoredInputs) {
+    private record DeadLetteredOutput(int input, String record) {}
+
+    /** @param deadLetteredInputs the input records whose output may differ from that of a reference run */
+    RecordCounts(History history, Set<Integer> deadLetteredInputs) {
+        this.deadLetteredInputs = deadLetteredInputs;
         periods = history.periods().size();
         isSettled = history.all(Entry.PeriodEnd.class).stream().allMatch(Entry.PeriodEnd::settled);
 
         // A rejected request may leave any output behind, and a reference run doesn't get it.
         TopicOutput.forEach(history, (record, period) -> {
-            if (!history.inputs.isRejected(record.input()) && !ignoredInputs.contains(record.input())) {
-                add(
+            if (!history.inputs.isRejected(record.input())) {
+                add(record.input(),
                         record.topic() + ": " + record.key() + " = "
                                 + record.value().orElse("(null)"),
                         period,
@@ -31,14 +36,17 @@ final class RecordCounts {
             }
         });
         SinkOutput.forEach(history, (line, period) -> {
-            if (!history.inputs.isRejected(line.input()) && !ignoredInputs.contains(line.input())) {
-                add(Entry.Header.SINK + ": " + line.text(), period, line.change());
+            if (!history.inputs.isRejected(line.input())) {
+                add(line.input(), Entry.Header.SINK + ": " + line.text(), period, line.change());
             }
         });
     }
 
-    private void add(String record, int period, int copies) {
-        copiesByPeriod.computeIfAbsent(record, unused -> new int[periods])[period] += copies;
+    private void add(int input, String record, int period, int copies) {
+        int[] counts = deadLetteredInputs.contains(input)
+                ? deadLetteredCopies.computeIfAbsent(new DeadLetteredOutput(input, record), unused -> new int[periods])
+                : copiesByPeriod.computeIfAbsent(record, unused -> new int[periods]);
+        counts[period] += copies;
     }
 
     private int copies(String record, int period) {
@@ -91,6 +99,20 @@ final class RecordCounts {
             }
         }
         return differences;
+    }
+
+    /** A dead-lettered input may have any output, but only the reference run can justify equal records in it. */
+    void addDeadLetteredDuplicates(RecordCounts reference, Differences differences) {
+        deadLetteredCopies.forEach((output, counts) -> {
+            int expected = IntStream.of(reference.deadLetteredCopies.getOrDefault(output, new int[0])).sum();
+            int[] remaining = counts.clone();
+            cancelOut(remaining);
+
+            IntStream.range(0, periods)
+                    .flatMap(period -> IntStream.range(0, remaining[period]).map(copy -> period))
+                    .skip(Math.max(1, expected))
+                    .forEach(period -> differences.add(Differences.Kind.DUPLICATED, List.of(period), output.record));
+        });
     }
 
     /** Lets each difference undo the latest earlier ones that have the opposite sign. */

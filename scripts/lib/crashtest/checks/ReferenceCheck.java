@@ -86,10 +86,12 @@ public final class ReferenceCheck implements HistoryCheck {
         }
 
         Differences differences = actual.compareWith(reference, byPeriod);
-        addDuplicatesOf(deadLetters, history, differences);
+        boolean mayHideLoss = !byPeriod && differences.total(Differences.Kind.DUPLICATED) > 0;
+        actual.addDeadLetteredDuplicates(reference, differences);
+
         List<Finding> findings = reportRecords(history, differences);
         String advice = " Give each input record a value that makes its output unique.";
-        if (reference.hasEqualRecords() && !byPeriod && differences.total(Differences.Kind.DUPLICATED) > 0) {
+        if (reference.hasEqualRecords() && mayHideLoss) {
             findings.add(new Finding.Doubt("The output has equal records that can't be assigned to one fault, so its"
                     + " duplicates may hide a loss." + advice));
         } else if (reference.hasEqualRecords()) {
@@ -110,24 +112,6 @@ public final class ReferenceCheck implements HistoryCheck {
                 .filter(copies::isDeadLettered)
                 .boxed()
                 .collect(Collectors.toSet());
-    }
-
-    /** The output of a dead-lettered record may differ from that of the reference run, but it mustn't be repeated. */
-    private static void addDuplicatesOf(Set<Integer> deadLetters, History history, Differences differences) {
-        if (deadLetters.isEmpty()) {
-            return;
-        }
-
-        IdCopies actual = new IdCopies(history);
-        IdCopies reference = new IdCopies(history.references.get(0));
-        for (int input : deadLetters) {
-            if (reference.isAnywhere(input)) {
-                actual.duplicatePeriods(input, 1).stream()
-                        .skip(reference.duplicatePeriods(input, 1).size())
-                        .forEach(period -> differences.add(
-                                Differences.Kind.DUPLICATED, List.of(period), history.inputs.id(input)));
-            }
-        }
     }
 
     private static List<Finding> reportRecords(History history, Differences differences) {

@@ -22,7 +22,7 @@ import scripts.lib.crashtest.history.Period;
 final class BadRecordCheck {
     private final History history;
     private final Map<Integer, List<String>> destinationsByInput = new HashMap<>();
-    private final Set<String> usualDestinations = new HashSet<>();
+    private final Map<Integer, Set<String>> destinationsWithoutFault = new HashMap<>();
 
     /** Output without an ID can only come from a bad record, if the application has none without a fault. */
     private final Map<Integer, String> unidentifiedByPeriod = new HashMap<>();
@@ -73,8 +73,8 @@ final class BadRecordCheck {
     }
 
     private void add(int index, String destination, int period) {
-        if (period == 0) {
-            usualDestinations.add(destination);
+        if (period == 0 && index != Entry.NO_INPUT) {
+            destinationsWithoutFault.computeIfAbsent(index, unused -> new HashSet<>()).add(destination);
         }
 
         if (index == Entry.NO_INPUT) {
@@ -120,8 +120,12 @@ final class BadRecordCheck {
         }
 
         List<String> further = new ArrayList<>(all);
-        usualDestinations.forEach(further::remove);
+        all.stream().distinct().filter(this::isUsual).forEach(further::remove);
         return further.size() < all.size() ? further : all.stream().skip(1).toList();
+    }
+
+    private boolean isUsual(String destination) {
+        return destinationsWithoutFault.values().stream().allMatch(reached -> reached.contains(destination));
     }
 
     /** Such a destination says more than a retry topic or an audit log that also got the record. */

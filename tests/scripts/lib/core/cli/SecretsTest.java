@@ -236,4 +236,20 @@ class SecretsTest {
                 List.of("-W", "***", "shop/***@db", "target/sunflower.jar"),
                 secrets.hide(List.of("-W", "sunflower", "shop/sunflower@db", "target/sunflower.jar")));
     }
+
+    @Test
+    void aKnownPasswordStaysMaskedIfAHeaderAndATopicAlsoContainIt() {
+        Secrets secrets = Secrets.in(List.of("--", "app --password=hunter2"), Map.of());
+        secrets.addArguments(List.of("--", "curl -H 'X-Custom: hunter2' localhost"));
+        secrets.keepVisible(List.of("orders-hunter2"));
+
+        assertEquals("denied: ***", secrets.hide("denied: hunter2"));
+    }
+
+    @Test
+    void aPasswordIsMaskedIfTheProgramRemovesItsQuotes() {
+        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "' hunter2 '"));
+
+        assertEquals("denied: (***)", secrets.hide("denied: (hunter2)"));
+    }
 }

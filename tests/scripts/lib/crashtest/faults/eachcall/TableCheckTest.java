@@ -124,6 +124,9 @@ class TableCheckTest {
         out b c d | out b b c d; dlq b | FAIL
         out b c d | out c d; dlq b b | FAIL
         out b b c d | out b b c d; dlq b | PASS
+        out b b c d | out c d; dlq b b | FAIL
+        out b=paid c d | out b=retrying b=failed c d; dlq b | PASS
+        out b=1 b=2 c d | out b=1 b=1 c d; dlq b | FAIL
         """)
     void aDeadLetterDoesNotHideADuplicate(String reference, String output, Verdict.Result result) {
         PlantedTable run = PlantedTable.ofCell("records dlq exactly-once", "error", "end; " + output, reference);

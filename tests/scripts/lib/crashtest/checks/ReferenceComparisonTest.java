@@ -187,4 +187,12 @@ class ReferenceComparisonTest {
 
         assertLastLine("PASS: All 1 key* despite 1 fault.", judge("out final-values", script, script, script));
     }
+
+    @ParameterizedTest
+    @CsvSource({"records, ids", "final-values, records"})
+    void aComparisonThatWouldMissALossIsInconclusive(String compare, String alternative) {
+        BlindSpots ofBlindChecks = new BlindSpots(changed -> true);
+
+        assertFindings("Doubt*wouldn't be noticed*--compare " + alternative + "*", ofBlindChecks.check(RunScript.history("out " + compare, "feed 1; out a")));
+    }
 }

@@ -99,6 +99,7 @@ public final class RunScript {
             case "complete" -> new Entry.End(Entry.Ending.COMPLETE, inputs, Optional.empty(), List.of());
             case "abort" -> new Entry.End(Entry.Ending.ABORTED, inputs, Optional.empty(), List.of());
             case "deliver" -> new Evidence.Delivery(1, "in", 0, index(words[0]), index(words[words.length - 1]));
+            case "stored-at" -> new Entry.Input(index(words[0]), words[0], "in", Integer.parseInt(words[1]), Long.parseLong(words[2]), 0, Entry.Outcome.ACKNOWLEDGED);
             case "resume" -> new Entry.FirstFetch(1, "in", 0, index(rest));
             case "recovered" -> new Evidence.AfterRecovery(index(words[0]), index(words[words.length - 1]) + 1, true);
             case "write" ->
@@ -108,7 +109,7 @@ public final class RunScript {
             case "stall" ->
                 new Entry.Stall(
                         Entry.StallKind.valueOf(words[0]), 30_000, index(words[1]), 1, !rest.endsWith("leaderless"));
-            case "started", "stopped", "crashed", "unresponsive" ->
+            case "started", "stopped", "crashed", "exited", "unresponsive" ->
                 new Entry.Instance(rest.isEmpty() ? 1 : Integer.parseInt(rest), name, Optional.empty(), Instant.EPOCH);
             case "insert" -> new Entry.SinkChange(1, index(rest), Optional.empty(), rest);
             case "delete" -> new Entry.SinkChange(-1, index(rest), Optional.empty(), rest);

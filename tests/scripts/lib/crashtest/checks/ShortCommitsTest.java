@@ -71,4 +71,11 @@ class ShortCommitsTest {
                 judge("out", "feed 3; deliver a b c; commit 1; commit 2; out a b c")
                         .all(Warning.class));
     }
+
+    @Test
+    void oneCorrectCommitBeforeTheFaultsRulesTheHabitOut() {
+        History history = history("out records", "feed 4; deliver a; commit 1; deliver b c; commit 2; deliver d; commit 3; out a b c");
+
+        assertFindings(null, LastOffsetCheck.checkLastRecords(history));
+    }
 }

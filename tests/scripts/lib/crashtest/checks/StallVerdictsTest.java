@@ -38,6 +38,8 @@ class StallVerdictsTest {
         out records | feed 2; out a; stall STUCK b | Doubt*never committed a record*
         out records | feed 3; out a c; commit 1; stall STUCK b | Failure [0]: *
         out | feed 3; out a c; stall STUCK b | Doubt*may filter records*
+        out | feed 3; stored-at c 1 0; out a c; stall STUCK b | Failure [0]: *
+        out | feed 1; out a / feed 2; stored-at c 0 1; stall STUCK b | Doubt*Kafka had lost acknowledged input*
         out | feed 3; out a c; stall CRASH_LOOP b | Failure [0]: *
         out | feed 3; out a; stall STUCK b | Failure [0]: *
         sink | feed 3; sink a; stall STUCK b | Failure [0]: *
@@ -49,5 +51,18 @@ class StallVerdictsTest {
                 new StallCheck().check(history(options, script + "; abort")),
                 Finding.Failure.class,
                 Finding.Doubt.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        4 | STUCK | Doubt*may filter records*
+        5 | STUCK | Failure [0]: *crash loop*
+        5 | NOT_STARTED | Failure [0]: *crash loop*
+        5 | INTERMEDIATE_TOPIC | Doubt*both writes and reads*
+        """)
+    void repeatedExitsTurnAStallIntoACrashLoop(int exits, String kind, String expected) {
+        String script = "feed 3; out a c; " + "exited; started; ".repeat(exits) + "stall " + kind + " b; abort";
+
+        assertFindings(expected, new StallCheck().check(history("out", script)), Finding.Failure.class, Finding.Doubt.class);
     }
 }

@@ -228,7 +228,6 @@ public record DeliveryVerdict(
     @Override
     public List<String> remarks() {
         List<String> remarks = new ArrayList<>(ShortVerdict.abridge(faults.entrySet().stream()
-                .filter(fault -> fault.getValue() > 0)
                 .map(fault -> describeAnomaliesDuring(fault.getKey(), fault.getValue()))
                 .toList()));
 

@@ -49,12 +49,8 @@ final class ProcessedRanges {
             tailLength++;
         }
 
-        /** Returns the first range for index 0, and reconstructs a range of the tail for any higher index. */
-        ProcessedRange get(int index) {
-            if (index == 0) {
-                return first;
-            }
-
+        /** Reconstructs a range of the tail. The index starts at 1. */
+        ProcessedRange tailRange(int index) {
             long offset = first.span().last() + index;
             var span = new ProcessedRange.Span(offset, offset, first.span().epoch(), tailHashes[index - 1]);
             var line = new ProcessedRange.Line(
@@ -88,7 +84,7 @@ final class ProcessedRanges {
                 return false;
             }
             index++;
-            range = run.get(index);
+            range = run.tailRange(index);
             return true;
         }
     }

@@ -289,4 +289,16 @@ class CommitCheckerTest {
 
         assertEquals(Verdict.Result.INCOMPLETE, checker.verdict().outcome().result());
     }
+
+    @Test
+    void anEmptyDeliveryCoversNoRecords() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
+                DELIVERED.formatted(1, 5, 5),
+                COMMITTED.formatted(0, 10),
+                END);
+
+        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 10L), anomalies(readLog(checker, 0, 10)));
+    }
 }

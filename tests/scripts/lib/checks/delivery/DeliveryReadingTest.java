@@ -196,4 +196,67 @@ class DeliveryReadingTest extends LedgerFixture {
 
         assertEquals(keys.length, expect("pass").acknowledged());
     }
+
+    @Test
+    void aSecondCopyOfAnIndeterminateRecordIsADuplicate() throws Exception {
+        load(client(1, "t", "all"), batch(1, 1, NO_RESPONSE, "a"), batch(1, 2, "'offset':2", "b"), end(1, 2));
+
+        readKeys(checker, 0, "a", "a", "b");
+
+        expect("pass", "DUPLICATE", 1);
+    }
+
+    @Test
+    void aCopyIsNotADuplicateIfAnotherClientMayHaveWrittenIt() throws Exception {
+        load(
+                client(1, "t", "all"),
+                client(2, "t", "all"),
+                batch(1, 1, NO_RESPONSE, "a"),
+                batch(1, 1, "'offset':0", "a"),
+                batch(2, 1, NO_RESPONSE, "a"),
+                end(1, 2),
+                end(2, 1));
+
+        readKeys(checker, 0, "a", "a");
+
+        assertEquals(new ProducerLedger.Counts(1, 0, 1, 0), expect("pass").ledger());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, other", "1, a"})
+    void aRejectedRecordMatchesOnlyItsOwnPartitionAndContents(int partition, String key) throws Exception {
+        load(
+                client(1, "t", "all"),
+                batch(1, 1, "'offset':0", "b"),
+                batch(1, 2, REJECTED, key).replace("'partition':0", "'partition':" + partition),
+                end(1, 2));
+
+        readKeys(checker, 0, "b", "a");
+
+        assertEquals(2, expect("pass").log().read());
+    }
+
+    @Test
+    void anAbortedCopyAtAnotherOffsetDoesNotExcuseAMisplacedRecord() throws Exception {
+        written(true).acknowledged(1, 0, 0, 0);
+
+        readRows(
+                checker,
+                0,
+                new Row(0, null, null, true),
+                new Row(0, "run/p/1", "value", false),
+                new Row(0, "run/p/1", "value", true));
+
+        expect("fail", "INCONSISTENT", 1);
+    }
+
+    @Test
+    void theFirstRecordOfAnOpenTransactionDoesNotCountAsAborted() {
+        written(true).acknowledged(1, 0, 0, 0);
+        checker.reached(0, 1);
+
+        checker.uncommitted(new ConsumerRecord<>("t", 0, 1, "run/p/1".getBytes(UTF_8), null));
+
+        expect("fail", "LOST", 1);
+    }
 }

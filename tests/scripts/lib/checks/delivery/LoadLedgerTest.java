@@ -397,4 +397,31 @@ class LoadLedgerTest {
                 "nothing was acknowledged to the producer");
         assertEquals(13, Verdict.exitCode(List.of(producer(false, false), fail)));
     }
+
+    @Test
+    void aMalformedLinePreventsAPassEvenIfTheCountsMatch() throws Exception {
+        for (String line : List.of("garbage", "{'topic':'t','partition':0,'first':1,'last':1,'count':2}")) {
+            String ledger = LedgerFixture.loadRun("r", "t", 0, 1) + "\n" + line;
+            Files.writeString(folder.resolve("load.jsonl"), ledger.replace('\'', '"'));
+            LoadChecker ranges = read().get("t");
+
+            log(ranges, 1, 0);
+
+            LoadVerdict verdict = ranges.verdict();
+            assertEquals("incomplete", verdict.verdict(), line);
+            assertTrue(verdict.sentence().contains("contains 1 malformed line"), verdict.sentence());
+        }
+    }
+
+    @Test
+    void compactionDoesNotExcuseAnOffsetThatWasReusedAfterTheRun() {
+        LoadChecker ranges = ranges(0, 0);
+        ranges.compacted(Optional.of(true));
+        ranges.ends(0, 0, 1000);
+
+        ranges.record(0, 0, 1001);
+        ranges.reached(0, 1);
+
+        expect(ranges, "fail", 1, 0, "LOST", 1);
+    }
 }

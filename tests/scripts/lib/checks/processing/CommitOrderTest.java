@@ -134,4 +134,61 @@ class CommitOrderTest {
         assertFalse(history.isOfOthers(2));
         assertTrue(history.isOfOthers(3));
     }
+
+    @Test
+    void aNewEpochThatStartsAtTheCommittedOffsetDoesNotExcuseABackwardsCommit() {
+        process(0, 4, 0);
+        commit(5);
+        poll(5, 9);
+        commit(10);
+        process(5, 9, 1);
+        commit(7);
+
+        assertEquals(List.of(ProcessingAnomaly.BACKWARDS), anomalies());
+    }
+
+    @Test
+    void aCommitDoesNotCoverTheEpochOfTheRecordsAfterIt() {
+        process(0, 4, 0);
+        commit(5);
+        poll(5, 9);
+        process(5, 9, 1);
+        history.sought("m-1");
+        poll(3, 4);
+
+        assertFalse(history.isCommittedBefore(3, process(3, 4, 1)));
+    }
+
+    @Test
+    void aTruncationDoesNotExcuseAnEarlyCommitOfNewOffsets() {
+        process(0, 4, 0);
+        commit(5);
+        poll(3, 5);
+        commit(6);
+
+        assertTrue(history.isCommittedBefore(5, process(3, 5, 1)));
+    }
+
+    @Test
+    void aStartAtTheCommittedOffsetInAnotherLedgerDoesNotExcuseABackwardsCommit() {
+        commit(10);
+        history.begins(new Line(++lines, 1), 10);
+        commit(5);
+
+        assertEquals(List.of(ProcessingAnomaly.BACKWARDS), anomalies());
+        assertFalse(history.dependsOnClocks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"29, false", "30, true"})
+    void aLowerCommitIsBackwardsUnlessItOverlapsTheHigherOne(long startMicros, boolean isBackwards) {
+        history.committed(new PartitionHistory.Commit(nextLine(), 10, 20, 30));
+        history.committed(new PartitionHistory.Commit(nextLine(), 5, startMicros, 40));
+
+        assertEquals(isBackwards, anomalies().contains(ProcessingAnomaly.BACKWARDS));
+    }
+
+    private List<ProcessingAnomaly> anomalies() {
+        return history.findings.stream().map(PartitionHistory.Finding::anomaly).toList();
+    }
 }

@@ -97,4 +97,14 @@ class PossibleLossTest {
 
         assertEquals(List.of(later, later), credited);
     }
+
+    @Test
+    void withoutEpochsRangesThatDifferFromTheLogDoNotProveRepeatedProcessing() {
+        ProcessedRange earlier = range(1, 0, 2, UNKNOWN_EPOCH);
+        ProcessedRange later = range(2, 0, 2, UNKNOWN_EPOCH);
+
+        sweep(LOG_END, 0, earlier, later);
+
+        assertEquals(List.of(later, later, later), credited);
+    }
 }

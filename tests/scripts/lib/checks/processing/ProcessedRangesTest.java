@@ -58,4 +58,16 @@ class ProcessedRangesTest {
                 List.of(single(5, 4), single(1, 5), single(3, 5), single(6, 5), single(2, 6), single(4, 6)),
                 stored(List.of(single(1, 5), single(2, 6), single(3, 5), single(4, 6), single(5, 4), single(6, 5))));
     }
+
+    @Test
+    void anAbortedBatchDoesNotHideTheNextRecord() {
+        var ranges = new ProcessedRanges();
+        ranges.add(new ProcessedRange("m-1", new Line(1, 1), new Span(5, 5, 2, 7), "m-1:1"));
+        ranges.add(single(2, 6));
+
+        List<ProcessedRange> remaining = new ArrayList<>();
+        ranges.inOrder("m-1:1"::equals).forEachRemaining(remaining::add);
+
+        assertEquals(List.of(single(2, 6)), remaining);
+    }
 }

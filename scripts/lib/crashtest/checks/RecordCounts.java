@@ -28,7 +28,8 @@ final class RecordCounts {
         // A rejected request may leave any output behind, and a reference run doesn't get it.
         TopicOutput.forEach(history, (record, period) -> {
             if (!history.inputs.isRejected(record.input())) {
-                add(record.input(),
+                add(
+                        record.input(),
                         record.topic() + ": " + record.key() + " = "
                                 + record.value().orElse("(null)"),
                         period,
@@ -104,7 +105,8 @@ final class RecordCounts {
     /** A dead-lettered input may have any output, but only the reference run can justify equal records in it. */
     void addDeadLetteredDuplicates(RecordCounts reference, Differences differences) {
         deadLetteredCopies.forEach((output, counts) -> {
-            int expected = IntStream.of(reference.deadLetteredCopies.getOrDefault(output, new int[0])).sum();
+            int expected = IntStream.of(reference.deadLetteredCopies.getOrDefault(output, new int[0]))
+                    .sum();
             int[] remaining = counts.clone();
             cancelOut(remaining);
 

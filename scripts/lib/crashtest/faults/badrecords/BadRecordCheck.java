@@ -74,7 +74,9 @@ final class BadRecordCheck {
 
     private void add(int index, String destination, int period) {
         if (period == 0 && index != Entry.NO_INPUT) {
-            destinationsWithoutFault.computeIfAbsent(index, unused -> new HashSet<>()).add(destination);
+            destinationsWithoutFault
+                    .computeIfAbsent(index, unused -> new HashSet<>())
+                    .add(destination);
         }
 
         if (index == Entry.NO_INPUT) {

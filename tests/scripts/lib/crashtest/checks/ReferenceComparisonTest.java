@@ -193,6 +193,8 @@ class ReferenceComparisonTest {
     void aComparisonThatWouldMissALossIsInconclusive(String compare, String alternative) {
         BlindSpots ofBlindChecks = new BlindSpots(changed -> true);
 
-        assertFindings("Doubt*wouldn't be noticed*--compare " + alternative + "*", ofBlindChecks.check(RunScript.history("out " + compare, "feed 1; out a")));
+        assertFindings(
+                "Doubt*wouldn't be noticed*--compare " + alternative + "*",
+                ofBlindChecks.check(RunScript.history("out " + compare, "feed 1; out a")));
     }
 }

@@ -99,7 +99,15 @@ public final class RunScript {
             case "complete" -> new Entry.End(Entry.Ending.COMPLETE, inputs, Optional.empty(), List.of());
             case "abort" -> new Entry.End(Entry.Ending.ABORTED, inputs, Optional.empty(), List.of());
             case "deliver" -> new Evidence.Delivery(1, "in", 0, index(words[0]), index(words[words.length - 1]));
-            case "stored-at" -> new Entry.Input(index(words[0]), words[0], "in", Integer.parseInt(words[1]), Long.parseLong(words[2]), 0, Entry.Outcome.ACKNOWLEDGED);
+            case "stored-at" ->
+                new Entry.Input(
+                        index(words[0]),
+                        words[0],
+                        "in",
+                        Integer.parseInt(words[1]),
+                        Long.parseLong(words[2]),
+                        0,
+                        Entry.Outcome.ACKNOWLEDGED);
             case "resume" -> new Entry.FirstFetch(1, "in", 0, index(rest));
             case "recovered" -> new Evidence.AfterRecovery(index(words[0]), index(words[words.length - 1]) + 1, true);
             case "write" ->

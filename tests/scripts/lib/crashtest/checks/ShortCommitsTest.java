@@ -74,7 +74,8 @@ class ShortCommitsTest {
 
     @Test
     void oneCorrectCommitBeforeTheFaultsRulesTheHabitOut() {
-        History history = history("out records", "feed 4; deliver a; commit 1; deliver b c; commit 2; deliver d; commit 3; out a b c");
+        History history = history(
+                "out records", "feed 4; deliver a; commit 1; deliver b c; commit 2; deliver d; commit 3; out a b c");
 
         assertFindings(null, LastOffsetCheck.checkLastRecords(history));
     }

@@ -63,6 +63,7 @@ class StallVerdictsTest {
     void repeatedExitsTurnAStallIntoACrashLoop(int exits, String kind, String expected) {
         String script = "feed 3; out a c; " + "exited; started; ".repeat(exits) + "stall " + kind + " b; abort";
 
-        assertFindings(expected, new StallCheck().check(history("out", script)), Finding.Failure.class, Finding.Doubt.class);
+        assertFindings(
+                expected, new StallCheck().check(history("out", script)), Finding.Failure.class, Finding.Doubt.class);
     }
 }

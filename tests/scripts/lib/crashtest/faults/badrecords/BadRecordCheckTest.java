@@ -53,7 +53,9 @@ class BadRecordCheckTest {
 
     @Test
     void aDestinationOfOnlySomeRecordsDoesNotBelongToTheOriginal() {
-        assertEquals(rowNote("dead-lettered to dlq"), check("out dlq", "feed 2; out a; dlq b / feed 2; repeat c; out c; dlq c"));
+        assertEquals(
+                rowNote("dead-lettered to dlq"),
+                check("out dlq", "feed 2; out a; dlq b / feed 2; repeat c; out c; dlq c"));
     }
 
     @Test

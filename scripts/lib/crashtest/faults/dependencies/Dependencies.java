@@ -70,20 +70,20 @@ public final class Dependencies implements Family {
         RunPlan.Servers servers = app.plan().servers();
         List<Step> steps = new ArrayList<>();
         for (String name : servers.dependencies()) {
-            steps.add(Step.of(outageOf(name), RECOVERY));
+            steps.add(Step.of(DependencyFault.outageOf(name), RECOVERY));
             steps.add(Step.of("drop " + name + " responses", RECOVERY));
         }
 
         // Serializers keep the schemas that they have used, so only a new process notices an outage.
         if (app.usesRegistry()) {
-            steps.add(Step.of(outageOf(servers.registryProxy().orElseThrow()), "crash app", RECOVERY));
+            steps.add(Step.of(DependencyFault.outageOf(servers.registryProxy().orElseThrow()), "crash app", RECOVERY));
         }
 
         for (String name : scope == Scope.ALL ? servers.dependencies() : List.<String>of()) {
             steps.add(Step.of("reset " + name, RECOVERY));
             steps.add(Step.of("slow " + name + " by 200ms for 3s", RECOVERY));
             steps.add(Step.of("hang " + name + " for 3s", RECOVERY));
-            steps.add(Step.of(outageOf(name), "wait 1500ms", "crash app", RECOVERY));
+            steps.add(Step.of(DependencyFault.outageOf(name), "wait 1500ms", "crash app", RECOVERY));
             steps.add(Step.of("hang " + name + " once", RECOVERY).optionalIf(true));
             if (app.plan().instances() > 1 && !app.plan().input().isHttp()) {
                 for (String change : List.of("add app", "remove app")) {
@@ -93,10 +93,6 @@ public final class Dependencies implements Family {
             }
         }
         return steps;
-    }
-
-    static String outageOf(String name) {
-        return "down " + name + " for 3s";
     }
 
     @Override

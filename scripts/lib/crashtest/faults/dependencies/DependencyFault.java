@@ -37,6 +37,11 @@ public final class DependencyFault extends ApplicationFault {
         this.title = title;
     }
 
+    /** Returns the step that the built-in scenarios use for an outage. */
+    static String outageOf(String name) {
+        return "down " + name + " for 3s";
+    }
+
     /** A slow node has no delay, and a slow link has no duration. */
     @Override
     public boolean claims(ScenarioLine line) {

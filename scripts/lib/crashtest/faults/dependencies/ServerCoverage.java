@@ -27,7 +27,7 @@ final class ServerCoverage {
         return history.all(DependencyUse.class).stream()
                 .filter(dependency -> !hit.contains(dependency.name()) && !history.header.faultless())
                 .<Finding>map(dependency -> new Finding.Untested("An outage of " + dependency.name()
-                        + ". Add the step '" + Dependencies.outageOf(dependency.name()) + "'."))
+                        + ". Add the step '" + DependencyFault.outageOf(dependency.name()) + "'."))
                 .toList();
     }
 

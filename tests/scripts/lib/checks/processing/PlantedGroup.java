@@ -7,9 +7,14 @@ import java.io.File;
 import java.nio.file.*;
 import java.util.*;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import scripts.lib.clients.group.MemberLedger;
 import scripts.lib.clients.group.ProcessingMode;
+import support.PlantedLogs;
 
 /**
  * A group's ledger that was made for a test, and the topic that it is compared with: partition 0 of {@code t}, with 30
@@ -168,6 +173,24 @@ final class PlantedGroup {
 
     void write(Path file) throws Exception {
         Files.write(file, lines);
+    }
+
+    /** Stores the topic, the outputs and the committed offset in a mock broker. */
+    void storeIn(PlantedLogs broker) {
+        PlantedLogs.Topic input = broker.topic("t");
+        for (int offset = 0; offset < logEnd; offset++) {
+            input.append(epochOf(offset), new SimpleRecord(offset, key(offset), null));
+        }
+        Integer lastEpoch = committedEpoch.get(new TopicPartition("t", 0));
+        input.committed = Optional.of(new OffsetAndMetadata(committed, Optional.ofNullable(lastEpoch), ""));
+
+        PlantedLogs.Topic output = broker.topic("out");
+        for (String[] one : outputs) {
+            Header[] headers = {
+                new RecordHeader("input", one[0].getBytes(UTF_8)), new RecordHeader("by", one[1].getBytes(UTF_8))
+            };
+            output.append(0, new SimpleRecord(0, new byte[0], new byte[0], headers));
+        }
     }
 
     /** Checks these ledgers against this topic. */

@@ -78,6 +78,27 @@ class ExperimentCompatibilityTest {
                 .formatted(action, Invocation.quote(directory.resolve(action).toString()), PASSWORD);
     }
 
+    /** The kill has an effect here, so the slow command belongs to the scenario's own step and not to a recovery. */
+    @Tag("nightly")
+    @Change
+    void theLabLimitsTheCommandOfAStartStep(Version version) throws Exception {
+        int node = TestCluster.follower();
+        Object pid = TestCluster.pids().get(node);
+
+        Run run = version.run(
+                "lab --records 50 --timeout 5s" + EXTERNAL,
+                "--kill-command=kill -STOP " + pid,
+                slowCommand("start") + "; kill -CONT " + pid,
+                scenario("kill " + node, "start " + node),
+                "--out=" + out());
+
+        run.exits(version.expects(Cli.OK, Cli.MISSED));
+        assertEquals(version.expects(false, true), run.toString().contains("finish within --timeout"), run.toString());
+        assertEquals(
+                version.expects(List.of("began", "ended"), List.of("began")),
+                Files.readAllLines(directory.resolve("start")));
+    }
+
     /** The lab waits three minutes for the node. The test then starts it, or the recovery would wait as long again. */
     @Tag("nightly")
     @Change
@@ -99,6 +120,25 @@ class ExperimentCompatibilityTest {
 
         run.exits(version.expects(Cli.MISSED, Cli.INCOMPLETE));
         assertEquals(version.expects(false, true), run.out().contains("The start command succeeded"), run.toString());
+    }
+
+    /** The matrix waits three minutes for the node, and the working tree's recovery waits as long again. */
+    @Tag("nightly")
+    @Change
+    void theMatrixNeedsEvidenceOfAStart(Version version) throws Exception {
+        for (var node : TestCluster.pids().entrySet()) {
+            Files.writeString(
+                    directory.resolve("pid-" + node.getKey()), node.getValue().toString());
+        }
+
+        Run run = version.run(
+                "failover-matrix --fault kill-leader --fault-duration 100ms --rate 5 --start-command true" + EXTERNAL,
+                "--kill-command=kill -KILL $(cat " + Invocation.quote(directory + "/pid-") + "{id})",
+                "--out=" + out());
+
+        run.exits(version.expects(Cli.MISSED, Cli.INCOMPLETE));
+        assertEquals(
+                version.expects(false, true), run.toString().contains("The start command succeeded"), run.toString());
     }
 
     @Tag("nightly")

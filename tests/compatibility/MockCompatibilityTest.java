@@ -206,15 +206,25 @@ class MockCompatibilityTest {
                 .exits(version.expects(Cli.NO_CONTROLLER, Cli.UNREACHABLE));
     }
 
-    /** The release ends long before an hour has passed. The working tree skips only a last probe that is too short. */
     @Tag("nightly")
     @Change
-    void aSilentClusterGetsTheTimeout(Version version) throws Exception {
-        Duration timeout = version.expects(Duration.ofHours(1), Duration.ofSeconds(20));
+    void findControllerWaitsForASilentCluster(Version version) throws Exception {
+        assertWaitsForASilentCluster(version, "find-controller");
+    }
+
+    @Tag("nightly")
+    @Change
+    void createTopicWaitsForASilentCluster(Version version) throws Exception {
+        assertWaitsForASilentCluster(version, "create-topic orders");
+    }
+
+    /** The release ends long before an hour has passed. The working tree skips only a last probe that is too short. */
+    private static void assertWaitsForASilentCluster(Version version, String command) throws Exception {
+        Duration timeout = version.expects(Duration.ofHours(1), Duration.ofSeconds(30));
         try (var silent = new ReachTest.Planted(ReachTest.Kind.MUTE)) {
             long startNanos = System.nanoTime();
 
-            version.run("find-controller -b " + silent.address() + " --timeout " + timeout.toSeconds() + "s")
+            version.run(command + " -b " + silent.address() + " --timeout " + timeout.toSeconds() + "s")
                     .exits(Cli.UNREACHABLE);
 
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);

@@ -37,8 +37,8 @@ final class Release {
     private static final String CLASS_PATH = "java.class.path";
     private static final int POLL_INTERVAL_MS = 20;
 
-    /** A stalled crash-test alone waits for 75 seconds. */
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(5);
+    /** The matrix waits six minutes for a node whose start command has no effect. */
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(9);
 
     private final ClassLoader loader;
     private final String classPath;

@@ -55,7 +55,7 @@ class ExperimentCompatibilityTest {
     private void assertTimeoutAndEvidence(Version version, String command, String fault) throws Exception {
         String line = command + " --timeout 5s" + EXTERNAL;
 
-        Run slow = version.run(line, fault, slowCommand("kill"), slowCommand("start"), "--out=" + out());
+        Run slow = version.run(line, fault, slowCommand("kill", 8), slowCommand("start", 8), "--out=" + out());
 
         slow.exits(version.expects(Cli.OK, Cli.MISSED));
         assertEquals(version.expects(false, true), slow.err().contains("finish within --timeout"), slow.err());
@@ -73,9 +73,9 @@ class ExperimentCompatibilityTest {
     }
 
     /** The command notes its progress in a file. Only its first call is slow, so that the cleanup doesn't wait. */
-    private String slowCommand(String action) {
-        return "--%1$s-command=PASSWORD=%3$s test -e %2$s || { echo began; sleep 8 && echo ended; } > %2$s"
-                .formatted(action, Invocation.quote(directory.resolve(action).toString()), PASSWORD);
+    private String slowCommand(String action, int seconds) {
+        return "--%1$s-command=PASSWORD=%3$s test -e %2$s || { echo began; sleep %4$d && echo ended; } > %2$s"
+                .formatted(action, Invocation.quote(directory.resolve(action).toString()), PASSWORD, seconds);
     }
 
     /** The kill has an effect here, so the slow command belongs to the scenario's own step and not to a recovery. */
@@ -86,9 +86,9 @@ class ExperimentCompatibilityTest {
         Object pid = TestCluster.pids().get(node);
 
         Run run = version.run(
-                "lab --records 50 --timeout 5s" + EXTERNAL,
+                "lab --records 50 --timeout 15s" + EXTERNAL,
                 "--kill-command=kill -STOP " + pid,
-                slowCommand("start") + "; kill -CONT " + pid,
+                slowCommand("start", 20) + "; kill -CONT " + pid,
                 scenario("kill " + node, "start " + node),
                 "--out=" + out());
 
@@ -132,13 +132,22 @@ class ExperimentCompatibilityTest {
         }
 
         Run run = version.run(
-                "failover-matrix --fault kill-leader --fault-duration 100ms --rate 5 --start-command true" + EXTERNAL,
+                "failover-matrix --fault kill-leader --fault-duration 100ms --rate 5 --repeat 2" + EXTERNAL,
+                "--start-command=true",
                 "--kill-command=kill -KILL $(cat " + Invocation.quote(directory + "/pid-") + "{id})",
                 "--out=" + out());
 
         run.exits(version.expects(Cli.MISSED, Cli.INCOMPLETE));
         assertEquals(
                 version.expects(false, true), run.toString().contains("The start command succeeded"), run.toString());
+        assertEquals(version.expects(0L, 1L), countStoredRuns(), run.toString());
+        assertFalse(run.err().contains("[2 of "), run.err());
+    }
+
+    private long countStoredRuns() throws IOException {
+        Path results = out().resolve("matrix.jsonl");
+        List<String> lines = Files.exists(results) ? Files.readAllLines(results) : List.of();
+        return lines.stream().filter(line -> line.contains("\"verdict\"")).count();
     }
 
     @Tag("nightly")

@@ -170,11 +170,11 @@ public class ClusterWatch {
 
     /** Waits for a snapshot, taken from now on, that meets a condition. @param condition its text is await.CONDITION */
     public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) throws Exception {
+        snapshot = null;
         if (isrs == null) {
             return pollUntil(test);
         }
 
-        snapshot = null;
         AtomicReference<WatchIsr.Snapshot> met = new AtomicReference<>();
         cluster.await(condition, watches.get(0), () -> {
             met.set(snapshot);
@@ -203,7 +203,12 @@ public class ClusterWatch {
 
         WatchIsr.Watcher temporary =
                 newWatcher(cluster.connection("watch-isr", ExperimentCluster.quiet(), event -> {}));
-        return temporary.await(condition, cluster.patience(), new WatchIsr.Listener() {});
+        return temporary.await(condition, cluster.patience(), new WatchIsr.Listener() {
+            @Override
+            public void onSnapshot(WatchIsr.Snapshot now) {
+                snapshot = now;
+            }
+        });
     }
 
     private WatchIsr.Watcher newWatcher(Cli.Common connection) {

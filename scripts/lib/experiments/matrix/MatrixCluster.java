@@ -31,6 +31,7 @@ import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.power.PowerCut;
 
@@ -205,6 +206,14 @@ public final class MatrixCluster {
     public void requireOwnTopics() throws Exception {
         try (Admin admin = common.admin()) {
             PowerCut.requireOnly(TOPICS, admin.listTopics().names().get());
+        }
+    }
+
+    /** Ends the matrix if a node is still down after its start command, because a run needs a healthy cluster. */
+    void requireRestarts() throws InterruptedException {
+        Optional<String> missing = faults.evidence.describeMissingRestarts();
+        if (missing.isPresent()) {
+            throw new CommandEvidence.Missing(missing.get());
         }
     }
 

@@ -41,6 +41,7 @@ public final class MatrixRounds implements AutoCloseable {
             } finally {
                 bar.cancel(true);
             }
+            cluster.requireRestarts();
         }
         screen.clear();
     }

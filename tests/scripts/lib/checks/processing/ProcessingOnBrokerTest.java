@@ -84,7 +84,9 @@ class ProcessingOnBrokerTest {
         group.work(0, 29);
         group.output("m-1", 29, 29);
 
-        storeAndCheck(group).exits(Cli.ANOMALY);
+        Run run = storeAndCheck(group).exits(Cli.ANOMALY);
+
+        assertEquals(1, run.event("processing-verdict").get("outputTwice"), run.out());
     }
 
     /** Without the committed epoch, the ten records that replace the lost ones would count as skipped. */
@@ -119,7 +121,9 @@ class ProcessingOnBrokerTest {
         PlantedGroup group = new PlantedGroup(ProcessingMode.AT_LEAST_ONCE);
         group.work(0, 29);
 
-        storeAndCheck(group).exits(Cli.INCOMPLETE);
+        Run run = storeAndCheck(group).exits(Cli.INCOMPLETE);
+
+        assertTrue(run.toString().contains("recreated"), run.toString());
     }
 
     @Test

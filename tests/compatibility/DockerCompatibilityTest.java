@@ -11,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,18 @@ class DockerCompatibilityTest {
 
         assertEquals(version.expects(true, false), run.out().contains("in-docker"), run.toString());
         assertEquals(version.expects(true, false), hasRequest);
+    }
+
+    @Change
+    void aDataDirectoryWithoutNodesKeepsTheNodeCommandsFromTheContainers(Version version) throws Exception {
+        for (String command : List.of("kill-node", "start-node")) {
+            hasRequest = false;
+
+            Run run = version.run(command + " 1 --dry-run --data-dir", directory);
+
+            assertEquals(version.expects(true, false), hasRequest, run.toString());
+            assertEquals(version.expects(false, true), run.err().contains("No local cluster"), run.toString());
+        }
     }
 
     /** The missing scenario stops the lab after it has chosen its runtime. */

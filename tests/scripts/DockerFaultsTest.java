@@ -42,6 +42,13 @@ class DockerFaultsTest {
         return TestCluster.run(KillNode::run, "" + id, "--restore", TestCluster.PATIENT, "--runtime", "docker");
     }
 
+    /** Returns the output of a kill-node that chooses its runtime itself. --data-dir would rule out Docker. */
+    private static String killNodeWithHome(Path home, String... args) throws Exception {
+        TestCluster.Child child = TestCluster.child(Map.of("KRAFT_LAB_HOME", home.toString()), KillNode.class, args);
+        assertEquals(0, child.awaitExit(), child.text());
+        return child.text();
+    }
+
     private static String state(int id) {
         return TestEngine.inspect(NodeSpec.name(id), "{{.State.Status}}");
     }
@@ -81,18 +88,15 @@ class DockerFaultsTest {
     @Test
     @Order(1)
     void theRunningContainersAreFoundByThemselves() throws Exception {
-        TestCluster.Run run = TestCluster.run(
-                KillNode::run,
-                "controller",
-                "--dry-run",
-                "--data-dir",
-                TestCluster.HOME.resolve("none").toString());
-        assertEquals(0, run.code(), run.toString());
+        Path none = TestCluster.HOME.resolve("none");
+        String output = killNodeWithHome(none, "controller", "--dry-run");
         assertTrue(
-                run.err()
-                        .startsWith("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
-                                + NodeSpec.name(TestCluster.controller()) + "), the active controller."),
-                run.err());
+                output.startsWith("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
+                        + NodeSpec.name(TestCluster.controller()) + "), the active controller."),
+                output);
+
+        TestCluster.run(KillNode::run, "controller", "--dry-run", "--data-dir", none.toString())
+                .exits(10);
         TestCluster.Run embedded = TestCluster.run(
                 KillNode::run,
                 "1",
@@ -204,7 +208,9 @@ class DockerFaultsTest {
         TestCluster.await("node " + id + " out of every ISR", () -> inNoIsr(id));
         TestCluster.Run again = killNode("" + id, "--mode", "pause").exits(1);
         assertTrue(
-                again.err().contains("is already paused. To restore it, run './jbang start-node " + id), again.err());
+                again.err()
+                        .contains("is already paused. To restore it, run './jbang start-node --runtime docker " + id),
+                again.err());
         comesBack(id);
     }
 
@@ -287,8 +293,8 @@ class DockerFaultsTest {
     @Test
     @Order(8)
     void ofTwoDeadClustersTheOneThatWasBrokenIsMeant() throws Exception {
-        Path data = TestCluster.HOME.resolve("leftover"),
-                file = Files.createDirectories(data.resolve("kafka01")).resolve("node.json");
+        Path home = TestCluster.HOME.resolve("leftover");
+        Path file = Files.createDirectories(home.resolve("cluster/kafka01")).resolve("node.json");
         Map<String, Object> json = new LinkedHashMap<>(Map.of(
                 "id",
                 1,
@@ -310,15 +316,11 @@ class DockerFaultsTest {
         for (int id : NodeSpec.IDS) assertEquals("exited", state(id));
         json.put("fault", Map.of("mode", "kill", "since", "2024-01-01T00:00:00Z"));
         NodeFileTest.writeNode(file, json);
-        TestCluster.Run broken =
-                TestCluster.run(KillNode::run, "all", "--restore", "--dry-run", "--data-dir", data.toString());
-        assertEquals(0, broken.code(), broken.toString());
-        assertTrue(broken.err().startsWith("Runtime: embedded\n"), broken.err());
+        String broken = killNodeWithHome(home, "all", "--restore", "--dry-run");
+        assertTrue(broken.startsWith("Runtime: embedded\n"), broken);
         Files.delete(file); // as cluster down does
-        TestCluster.Run clear =
-                TestCluster.run(KillNode::run, "all", "--restore", TestCluster.PATIENT, "--data-dir", data.toString());
-        assertEquals(0, clear.code(), clear.toString());
-        assertTrue(clear.err().startsWith("Runtime: docker\n"), clear.err());
+        String clear = killNodeWithHome(home, "all", "--restore", TestCluster.PATIENT);
+        assertTrue(clear.startsWith("Runtime: docker\n"), clear);
         for (int id : NodeSpec.IDS) {
             assertEquals("running", state(id));
             assertTrue(answers(id), "its port");

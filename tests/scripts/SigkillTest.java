@@ -7,6 +7,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.regex.Pattern;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.*;
@@ -215,7 +216,8 @@ class SigkillTest {
         assertTrue(
                 broken.err()
                         .matches("(?s)kafka0. is paused, but each run must start with a healthy cluster\\."
-                                + " Run '\\./jbang start-node all' first\\.\\s+"),
+                                + " Run '\\./jbang start-node --data-dir " + Pattern.quote(TestCluster.DATA)
+                                + " all' first\\.\\s+"),
                 broken.err());
         assertEquals(0, TestCluster.startNode("all").code());
         TestCluster.awaitInSync();
@@ -240,7 +242,7 @@ class SigkillTest {
         assertEquals(Set.of(), names("matrix-"));
         try (Stream<Path> files = Files.list(out)) {
             assertEquals(
-                    Set.of(".kraft-lab", "matrix.jsonl", "matrix.md"),
+                    Set.of(".kraft-lab", "matrix.jsonl", "matrix.md", "matrix-conditions.properties"),
                     files.map(f -> f.getFileName().toString()).collect(Collectors.toSet()));
         }
     }

@@ -34,12 +34,12 @@ public final class TestScheduler {
     /** The lanes in the order in which they start. Long ones come first, so that all end at about the same time. */
     public static final List<String> LANES = List.of(
             Tags.README,
+            "releases",
             "shell",
             "lab",
             Tags.APPS,
             "records",
             "faults",
-            "releases",
             Tags.DOCKER,
             "shapes",
             Tags.KUBERNETES,

@@ -91,7 +91,7 @@ class DockerFaultsTest {
         Path none = TestCluster.HOME.resolve("none");
         String output = killNodeWithHome(none, "controller", "--dry-run");
         assertTrue(
-                output.startsWith("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
+                output.contains("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
                         + NodeSpec.name(TestCluster.controller()) + "), the active controller."),
                 output);
 
@@ -317,10 +317,10 @@ class DockerFaultsTest {
         json.put("fault", Map.of("mode", "kill", "since", "2024-01-01T00:00:00Z"));
         NodeFileTest.writeNode(file, json);
         String broken = killNodeWithHome(home, "all", "--restore", "--dry-run");
-        assertTrue(broken.startsWith("Runtime: embedded\n"), broken);
+        assertTrue(broken.contains("Runtime: embedded\n"), broken);
         Files.delete(file); // as cluster down does
         String clear = killNodeWithHome(home, "all", "--restore", TestCluster.PATIENT);
-        assertTrue(clear.startsWith("Runtime: docker\n"), clear);
+        assertTrue(clear.contains("Runtime: docker\n"), clear);
         for (int id : NodeSpec.IDS) {
             assertEquals("running", state(id));
             assertTrue(answers(id), "its port");

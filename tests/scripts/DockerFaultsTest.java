@@ -46,7 +46,9 @@ class DockerFaultsTest {
     private static String killNodeWithHome(Path home, String... args) throws Exception {
         TestCluster.Child child = TestCluster.child(Map.of("KRAFT_LAB_HOME", home.toString()), KillNode.class, args);
         assertEquals(0, child.awaitExit(), child.text());
-        return child.text();
+
+        // No cluster runs in this home, so the output may start with a warning about that.
+        return child.text().replaceFirst("^The cluster in KRAFT_LAB_HOME isn't running.*\n", "");
     }
 
     private static String state(int id) {
@@ -91,7 +93,7 @@ class DockerFaultsTest {
         Path none = TestCluster.HOME.resolve("none");
         String output = killNodeWithHome(none, "controller", "--dry-run");
         assertTrue(
-                output.contains("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
+                output.startsWith("Runtime: docker\nWould kill node " + TestCluster.controller() + " ("
                         + NodeSpec.name(TestCluster.controller()) + "), the active controller."),
                 output);
 
@@ -317,10 +319,10 @@ class DockerFaultsTest {
         json.put("fault", Map.of("mode", "kill", "since", "2024-01-01T00:00:00Z"));
         NodeFileTest.writeNode(file, json);
         String broken = killNodeWithHome(home, "all", "--restore", "--dry-run");
-        assertTrue(broken.contains("Runtime: embedded\n"), broken);
+        assertTrue(broken.startsWith("Runtime: embedded\n"), broken);
         Files.delete(file); // as cluster down does
         String clear = killNodeWithHome(home, "all", "--restore", TestCluster.PATIENT);
-        assertTrue(clear.contains("Runtime: docker\n"), clear);
+        assertTrue(clear.startsWith("Runtime: docker\n"), clear);
         for (int id : NodeSpec.IDS) {
             assertEquals("running", state(id));
             assertTrue(answers(id), "its port");

@@ -2,7 +2,7 @@
 //JAVA 17+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
-//SOURCES EventDelay.java LargeCluster.java
+//SOURCES EventDelay.java LargeCluster.java MaskingCost.java
 //SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
@@ -96,7 +96,7 @@ class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
             "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
                     + " topics, events, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
-                    + " dependency-proxy or soak";
+                    + " dependency-proxy, masking or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
@@ -181,6 +181,7 @@ class Bench implements Callable<Integer> {
                 }
                 case "crash-scenarios" -> new ScenarioTimes(commands).measure(rounds);
                 case "dependency-proxy" -> ProxyLatency.compare(rounds);
+                case "masking" -> MaskingCost.compare(commands.home.resolve("app.log"), rounds);
                 case "perf" -> producers(loads("perf")).withApacheOnCluster();
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->

@@ -33,8 +33,8 @@ import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NamedCluster;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Runner;
-import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.crashtest.options.ArgumentFiles;
 import scripts.lib.crashtest.options.CrashTestOptions;
@@ -129,7 +129,7 @@ public class CrashTest implements Callable<Integer> {
             }
             arguments = script.options.placeholders.expand(arguments, System.getenv());
         } catch (Cli.Exit e) {
-            err.println(Cli.printable(Secrets.in(arguments, Map.of()).hideInOwnText(e.getMessage())));
+            err.println(Cli.printable(ProgramSecrets.in(arguments, Map.of()).hide(e.getMessage())));
             err.flush();
             return e.code;
         }

@@ -26,7 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.Timeouts;
-import scripts.lib.core.cli.CapturedLogs;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.OperatingSystem;
@@ -197,8 +196,7 @@ public class FailoverMatrix implements Callable<Integer> {
         common.err = screen.above(common.err);
         cluster = new MatrixCluster(common, accessOptions.access(), out, choice);
 
-        // The checks need the programs' original output, so the logs are masked only at the end.
-        cluster.afterPrograms = () -> CapturedLogs.hideSecrets(results.programLogs(), common);
+        common.logs.add(results::programLogs);
 
         Exception ended = null;
         try {
@@ -207,8 +205,11 @@ public class FailoverMatrix implements Callable<Integer> {
             ended = e;
         } finally {
             screen.close();
-            cluster.afterPrograms.run();
-            cluster.end();
+            try {
+                cluster.end();
+            } finally {
+                common.logs.mask();
+            }
             cluster.release();
         }
         return show(results, ended);

@@ -222,6 +222,7 @@ public class KillNode implements Callable<Integer> {
 
     Runner runner() {
         Runner runner = new Runner(this, output, connection);
+        runner.secretFinder = new ProgramSecrets(output.secrets)::collectTyped;
         runner.limitCleanupTo(() -> lasting == null ? Runner.CLEANUP_TIMEOUT : undoPatience(connection.timeout));
         return runner;
     }
@@ -1191,13 +1192,14 @@ public class KillNode implements Callable<Integer> {
 
                 String how = hasExited ? "exited with code " + process.exitValue() : "didn't finish within --timeout";
                 String printed = new String(Files.readAllBytes(log.toPath()), UTF_8).strip();
-                String text = Secrets.in(List.of("--", line), System.getenv()).hide(printed);
+                Secrets secrets = ProgramSecrets.in(List.of("--", line), System.getenv());
+                String text = secrets.hide(printed);
 
                 // A word that is cut in two is left out, because the rest of a password wouldn't be recognized.
                 int cut = text.length() - MAX_QUOTED_CHARACTERS;
                 String end = cut > 0 ? text.substring(cut - 1).replaceFirst("^\\S*\\s*", "") : text;
                 String quote = end.isEmpty() ? "." : ": " + end.replaceAll("\\s*\\R\\s*", " / ");
-                String message = "'" + line + "' " + how + quote;
+                String message = "'" + secrets.hide(line) + "' " + how + quote;
                 throw new Exit(hasExited ? FAILED : MISSED, message);
             } finally {
                 // An abandoned command must not kill the node later.
@@ -2619,7 +2621,7 @@ public class KillNode implements Callable<Integer> {
             try {
                 Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
-                secrets.addProperties(properties);
+                properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
                 return properties;
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
@@ -3632,6 +3634,90 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
+    public record KafkaSecrets(Secrets secrets) {
+        private static final Pattern SECRET_NAME = Pattern.compile(
+                "(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
+                    + "|token|credentials?|authorization|user.info|(api|access|account|private|secret|master).?key)\\d*$");
+
+        private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
+        private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
+        private static final Pattern VALUE = Pattern.compile(QUOTED + "|[^\\s;&]++");
+
+        private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]++");
+        private static final Pattern VALID_JAAS = Pattern.compile("(?:\\s*+" + JAAS_WORD + "\\s++[A-Za-z]++(?:\\s++"
+                + JAAS_WORD + "\\s*+=\\s*+(?:" + QUOTED + "|[A-Za-z_$][\\w$.-]*+))*+\\s*+;)++\\s*+");
+
+        /** A password follows a user's name, and may contain any character. A token can also stand alone in a URL. */
+        private static final List<Pattern> CREDENTIALS = List.of(
+                Pattern.compile("(?s)://[^\\s/:@]*+:(?!\\d++[/,?\\s])(.{1,2000})@"),
+                Pattern.compile("(?s)(?:^|[=,])(?!jdbc:)[\\w.-]++:(?!//|\\d++,)(.{1,2000})@[\\w.-]++:\\d++(?=,|$)"),
+                Pattern.compile("https?://([^\\s/:@]++)@"));
+
+        /** Kafka gives its own secrets a type. A listener's or a plug-in's prefix may precede their names. */
+        static boolean isSecret(String name) {
+            return SECRET_NAME.matcher(name).find()
+                    || AdminClientConfig.configDef().configKeys().values().stream()
+                            .anyMatch(key -> key.type == ConfigDef.Type.PASSWORD && name.endsWith(key.name));
+        }
+
+        /** No command has an option such as --password, but the usage error would repeat its value. */
+        void addArguments(List<String> arguments) {
+            String previous = "";
+            for (String argument : arguments) {
+                if (previous.matches("--[\\w.-]+")
+                        && SECRET_NAME.matcher(previous).find()) {
+                    secrets.add(previous + " ", argument);
+                }
+                addSetting(argument);
+                previous = argument;
+            }
+        }
+
+        /** The text is an address or has the form NAME=VALUE. A value may contain further settings, as JAAS does. */
+        void addSetting(String text) {
+            CREDENTIALS.stream()
+                    .flatMap(form -> form.matcher(text).results())
+                    .forEach(found -> secrets.add(SecretValue.leadOf(text, found.start(1)), found.group(1)));
+
+            boolean isJaas = text.contains("LoginModule") || text.contains("jaas.config=");
+            Matcher setting = NAME.matcher(text);
+            while (setting.find()) {
+                String name = setting.group(1);
+                if (name.endsWith("jaas.config")) {
+                    addIfMalformedJaas(setting.group(), text.substring(setting.end()));
+                } else if (isSecret(name) || (isJaas && name.startsWith("user_"))) {
+                    addValue(text, setting, isJaas);
+                }
+            }
+        }
+
+        private void addValue(String text, MatchResult setting, boolean isJaas) {
+            String lead = setting.group();
+            String rest = text.substring(setting.end());
+            Matcher value = VALUE.matcher(rest);
+            if (value.lookingAt()) {
+                secrets.add(lead, value.group());
+            }
+
+            // Outside JAAS, nothing has to be quoted, so the value may last until the next parameter or the end.
+            char before = setting.start() == 0 ? '=' : text.charAt(setting.start() - 1);
+            if (before == '?' || before == '&') {
+                secrets.add(lead, rest.split("&", 2)[0]);
+            } else if (!isJaas && before != ';') {
+                secrets.add(lead, before == '=' ? rest : rest.split("\\s", 2)[0]);
+            }
+        }
+
+        /** Kafka's error about a malformed value can quote any word of it, so all unusual words count as secrets. */
+        private void addIfMalformedJaas(String lead, String jaas) {
+            if (!VALID_JAAS.matcher(jaas).matches()) {
+                secrets.add(lead, jaas);
+                JAAS_WORD.matcher(jaas).results().forEach(word -> secrets.addPart(lead, word.group()));
+            }
+        }
+    }
+
     /** Locates the lab's own cluster, which the commands use unless the user names another. */
     public static final class LabCluster {
         public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
@@ -4081,7 +4167,7 @@ public class KillNode implements Callable<Integer> {
 
         /** With --json, stdout carries events, which {@link #publish} has masked without breaking their structure. */
         void useStreams(PrintWriter stdout, PrintWriter stderr) {
-            out = new MaskedStream(stdout, text -> json ? text : secrets.hideInOwnText(text));
+            out = new MaskedStream(stdout, text -> json ? text : secrets.hideInData(text));
             err = new MaskedStream(stderr, text -> secrets.hideInOwnText(text));
             originalOut = stdout;
             originalErr = stderr;
@@ -4341,6 +4427,146 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** Finds the secrets in the user's commands and in their environment. Only the commands that run those need it. */
+    public static final class ProgramSecrets {
+        private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
+        private static final Pattern REFERENCE =
+                Pattern.compile("(?s)\\$\\{?[A-Z_][A-Z_\\d]*}?|\\$\\(.*|.*\\{env\\.\\w+}");
+        private static final Pattern BEFORE_SHELL_LINE =
+                Pattern.compile("-[a-z]*c|--[\\w-]*command|--setup|--companion");
+
+        private static final Pattern SETTING_OR_ADDRESS = Pattern.compile("[\\w.+-]++ *[=:]");
+
+        /** A build puts such a value into the names of its files. */
+        private static final Pattern BUILD_VARIABLE =
+                Pattern.compile("(?i).*(sha\\d*|commit|revision|version|tag|_id)");
+
+        /** Matches the value of each cookie or parameter in a header, or the token after its scheme. */
+        private static final Pattern HEADER_PART =
+                Pattern.compile("(?:(?:^|[;, ])[\\w.-]++=\\\\?\"?|^[A-Za-z]++ (?=\\S++$))([^\\s;,\"\\\\]++)");
+
+        /** A variable such as USE_AUTH has such a value. */
+        private static final Pattern SWITCH = Pattern.compile("(?i)true|false|yes|no|on|off|none|null|\\d?");
+
+        private static final Pattern PLAIN_WORDS = Pattern.compile("[A-Z]?[a-z ./_-]{0,24}");
+
+        private final Secrets secrets;
+        private final Set<String> referencedVariables = new HashSet<>();
+        private final SecretPlaces inArguments;
+
+        public ProgramSecrets(Secrets secrets) {
+            this.secrets = secrets;
+            inArguments = new SecretPlaces(found -> add(found, SecretValue.Reach.IN_OWN_TEXT));
+        }
+
+        /** Returns the secrets in a command line, and in the environment that its programs inherit. */
+        public static Secrets in(List<String> arguments, Map<String, String> environment) {
+            Secrets secrets = new Secrets();
+            new ProgramSecrets(secrets).collect(arguments, environment);
+            return secrets;
+        }
+
+        /** Searches the command's own arguments. The environment matters only if one of them is a program. */
+        void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
+            List<CommandLine.Model.ArgSpec> programs =
+                    matched.stream().filter(Runner::isProgram).toList();
+            for (var program : programs) {
+                addArguments(Stream.concat(Stream.of("--"), program.stringValues().stream())
+                        .toList());
+            }
+            collect(arguments, programs.isEmpty() ? Map.of() : System.getenv());
+        }
+
+        public void collect(List<String> arguments, Map<String, String> environment) {
+            addArguments(arguments);
+            addEnvironment(environment);
+            secrets.addPlacesIn(String.join(" ", arguments));
+        }
+
+        private void addArguments(List<String> arguments) {
+            for (int i = 0; i < arguments.size(); i++) {
+                String previous = i == 0 ? "" : arguments.get(i - 1);
+                String argument = arguments.get(i);
+                boolean isWholeCommand = previous.equals("--") && i == arguments.size() - 1;
+                if (argument.matches("(?s)--[\\w-]+=.*") && isOwnOption(argument.split("=", 2)[0])) {
+                    addArguments(List.of(argument.split("=", 2)));
+                } else if (isWholeCommand || BEFORE_SHELL_LINE.matcher(previous).matches()) {
+                    addShellLine(argument);
+                } else if (!previous.equals("--dependency") || argument.contains("@")) {
+                    // A dependency's name, such as "token", says nothing about its address.
+                    if (SETTING_OR_ADDRESS.matcher(argument).lookingAt()) {
+                        new KafkaSecrets(secrets).addSetting(argument);
+                    }
+                    inArguments.searchArgument(previous, argument);
+                }
+            }
+
+            // Some options are secret only after the name of their program, which is another argument.
+            if (arguments.contains("--")) {
+                inArguments.maskText(
+                        String.join(" ", arguments.subList(arguments.indexOf("--") + 1, arguments.size())));
+            }
+        }
+
+        private static boolean isOwnOption(String name) {
+            return BEFORE_SHELL_LINE.matcher(name).matches() || name.matches("--dependency|--input-header");
+        }
+
+        /** A secret is also needed as the program receives it, which may join several quoted parts. */
+        private void addShellLine(String line) {
+            addArguments(ShellWords.split(line).stream()
+                    .filter(word -> !word.equals(line))
+                    .toList());
+            inArguments.maskText(line);
+        }
+
+        /** This follows the arguments, because a variable in the place of a secret contains one. */
+        private void addEnvironment(Map<String, String> environment) {
+            SecretPlaces places = new SecretPlaces(found -> {
+                if (!SWITCH.matcher(found.value()).matches()) {
+                    add(found, SecretValue.Reach.IN_FOREIGN_TEXT);
+                }
+            });
+
+            Set<String> referenced = Set.copyOf(referencedVariables);
+            environment.forEach((name, value) -> {
+                if (referenced.contains(name) && !PLAIN_WORDS.matcher(value).matches()) {
+                    secrets.add(name + "=", value);
+                }
+                places.searchVariable(name, value);
+                if (!BUILD_VARIABLE.matcher(name).matches()) {
+                    places.maskText(value);
+                }
+            });
+        }
+
+        private void add(SecretPlaces.Found found, SecretValue.Reach reachOfToken) {
+            String value = found.value();
+            boolean isGuess = found.certainty() == SecretPlaces.Certainty.GUESS;
+            if (found.certainty() != SecretPlaces.Certainty.LITERAL) {
+                VARIABLE.matcher(value).results().forEach(reference -> referencedVariables.add(reference.group(1)));
+                if (REFERENCE.matcher(value).matches() || (value.startsWith("/") && new File(value).exists())) {
+                    return;
+                }
+            }
+
+            if (!isGuess) {
+                secrets.add(found.lead(), value);
+            } else if (secrets.typedNames.stream().noneMatch(name -> name.contains(value))) {
+                secrets.add(
+                        found.lead(), value, SecretValue.isToken(value) ? reachOfToken : SecretValue.Reach.IN_PLACE);
+            }
+
+            // A program may print a single cookie. Others, such as a theme's name, are plain words.
+            Matcher part = HEADER_PART.matcher(value);
+            while (part.find()) {
+                if (!PLAIN_WORDS.matcher(part.group(1)).matches() && (!isGuess || SecretValue.isToken(part.group(1)))) {
+                    secrets.add("", part.group(1), SecretValue.Reach.IN_FOREIGN_TEXT);
+                }
+            }
+        }
+    }
+
     /**
      * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
      */
@@ -4369,10 +4595,6 @@ public class KillNode implements Callable<Integer> {
     public static final class Runner {
         public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
-        /** The values of these options name something that the output has to show. */
-        private static final String NAME_LABEL = "(?s)(TOPIC|GROUP|ID|NAME|NODE|DIR|FILE|PATH)\\b[^=:]*";
-
-        private static final String COMMAND_LABEL = "COMMAND";
         private static final int MAX_SUGGESTIONS = 3;
 
         public final CommandLine commandLine;
@@ -4380,6 +4602,9 @@ public class KillNode implements Callable<Integer> {
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private Consumer<String> onEmptyFile = argument -> {};
+
+        /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
+        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -4389,13 +4614,14 @@ public class KillNode implements Callable<Integer> {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                     .setExecutionStrategy(this::execute)
-                    .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
+                    .setParameterExceptionHandler(this::explainUsage)
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
             HelpLayout.install(commandLine);
 
             // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
             CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
             connection.secrets = output.secrets;
+            secretFinder = (arguments, matched) -> new KafkaSecrets(output.secrets).addArguments(arguments);
             output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
         }
 
@@ -4421,7 +4647,6 @@ public class KillNode implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 String[] expanded = expand(InputParser.unprotect(args).toArray(String[]::new));
-                output.secrets.addArguments(List.of(expanded));
                 int code = commandLine.setExpandAtFiles(false).execute(expanded);
                 output.closeEvents();
                 if (isLost(out) && code == OK) {
@@ -4444,8 +4669,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         private String[] expand(String... args) {
-            boolean runsProgram = commandLine.getCommandSpec().positionalParameters().stream()
-                    .anyMatch(parameter -> parameter.paramLabel().equals(COMMAND_LABEL));
+            boolean runsProgram =
+                    commandLine.getCommandSpec().positionalParameters().stream().anyMatch(Runner::isProgram);
             return commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, runsProgram, args) : args;
         }
 
@@ -4456,7 +4681,7 @@ public class KillNode implements Callable<Integer> {
 
             PrintStream log = System.err;
             if (output.verbose) {
-                System.setErr(MaskedStream.forLogging(log, output.secrets::hideInOwnText));
+                System.setErr(MaskedStream.forLogging(log, output.secrets::hide));
             }
             try {
                 return new CommandLine.RunLast().execute(parsed);
@@ -4467,29 +4692,20 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** The arguments were searched before they were parsed, because a usage error may repeat them. */
+        static boolean isProgram(CommandLine.Model.ArgSpec argument) {
+            return argument.paramLabel().equals("COMMAND");
+        }
+
         void collectSecrets(CommandLine.ParseResult parsed) {
-            Secrets secrets = output.secrets;
-            secrets.addArguments(List.of(connection.bootstrapServer));
+            var matched = parsed.matchedArgs().stream().distinct().toList();
+            matched.stream()
+                    .filter(argument -> !isProgram(argument))
+                    .flatMap(argument -> argument.stringValues().stream())
+                    .filter(Secrets.NAME.asMatchPredicate())
+                    .forEach(output.secrets.typedNames::add);
 
-            List<String> names = new ArrayList<>();
-            boolean runsPrograms = false;
-            for (var argument : new LinkedHashSet<>(parsed.matchedArgs())) {
-                if (argument.paramLabel().matches(NAME_LABEL)) {
-                    names.addAll(argument.stringValues());
-                } else if (argument.paramLabel().equals(COMMAND_LABEL)) {
-                    runsPrograms = true;
-                    if (argument.isPositional()) {
-                        secrets.addArguments(Stream.concat(Stream.of("--"), argument.stringValues().stream())
-                                .toList());
-                    }
-                }
-            }
-
-            if (runsPrograms) {
-                secrets.addEnvironment(System.getenv());
-            }
-            secrets.keepVisible(names);
+            new KafkaSecrets(output.secrets).addSetting(connection.bootstrapServer);
+            secretFinder.accept(parsed.originalArgs(), matched);
         }
 
         /** A failed write to a pipe or a socket only means that its reader has finished. */
@@ -4499,8 +4715,9 @@ public class KillNode implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
-        private int explainUsage(CommandLine.ParameterException e) {
-            String message = withTypedChoices(e.getMessage()) + " (see --help)";
+        private int explainUsage(CommandLine.ParameterException e, String[] arguments) {
+            secretFinder.accept(List.of(arguments), List.of());
+            String message = output.secrets.hide(withTypedChoices(e.getMessage())) + " (see --help)";
             if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
                 List<String> similar = similarOptions(unmatched);
                 message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
@@ -4540,7 +4757,7 @@ public class KillNode implements Callable<Integer> {
         private int explain(Exception problem) {
             if (output.verbose) {
                 output.secrets
-                        .hideInOwnText(Utils.stackTrace(problem))
+                        .hide(Utils.stackTrace(problem))
                         .lines()
                         .map(Output::printable)
                         .forEach(output.err::println);
@@ -4580,162 +4797,25 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Collects the secret values in a command's options, files and environment. */
-    public static final class SecretCollector {
-        private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
-        private static final Pattern REFERENCE =
-                Pattern.compile("(?s)\\$\\{?[A-Z_][A-Z_\\d]*}?|\\$\\(.*|.*\\{env\\.\\w+}");
-        private static final Pattern LINE_BREAK = Pattern.compile("\\R|(\\\\r)?\\\\n");
-
-        /** A build puts such a value into the names of its files. */
-        private static final Pattern BUILD_VARIABLE =
-                Pattern.compile("(?i).*(sha\\d*|commit|revision|version|tag|_id)");
-
-        /** Matches the value of each cookie or parameter in a header. */
-        private static final Pattern HEADER_PART = Pattern.compile("(?:^|[;, ])[\\w.-]+=\\\\?\"?([^\\s;,\"\\\\]+)");
-
-        /** A parser may split a password at such a character, and quote only one fragment in its error. */
-        private static final Pattern HAS_DELIMITER = Pattern.compile("(?=.*[,;&|<>'\"#?])[^\\s=]+");
-
-        private static final Pattern FRAGMENT = Pattern.compile("(\\p{Alnum}{6,}+)");
-
-        private static final Pattern SCHEME = Pattern.compile("^[A-Za-z]+ (?=\\S+$)");
-        private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
-
-        /** A variable such as USE_AUTH has such a value. */
-        private static final Pattern SWITCH = Pattern.compile("(?i)true|false|yes|no|on|off|none|null|\\d?");
-
-        private final Map<String, SecretValue.Reach> reaches = new HashMap<>();
-
-        /** These values only look like secrets, so each may just as well be a part of a name. */
-        private final Set<String> guesses = new HashSet<>();
-
-        private final Set<String> referencedVariables = new HashSet<>();
-        private final Set<String> names = new HashSet<>();
-
-        void addArguments(List<String> arguments) {
-            var places = new SecretPlaces((value, certainty) -> add(value, certainty, SecretValue.Reach.EVERYWHERE));
-            places.maskArguments(arguments);
-
-            // Some options are secret only after the name of their program, which is another argument.
-            if (arguments.contains("--")) {
-                places.maskText(String.join(" ", arguments.subList(arguments.indexOf("--") + 1, arguments.size())));
-            }
-        }
-
-        /** Call this after {@link #addArguments}, because a variable in the place of a secret contains one. */
-        void addEnvironment(Map<String, String> environment) {
-            SecretPlaces.Listener listener = (value, certainty) -> {
-                if (!SWITCH.matcher(value).matches()) {
-                    add(value, certainty, SecretValue.Reach.IN_PROGRAM_OUTPUT);
-                }
-            };
-
-            Set<String> referenced = Set.copyOf(referencedVariables);
-            environment.forEach((name, value) -> {
-                if (referenced.contains(name) && !SecretPlaces.isPlainWords(value)) {
-                    listener.onSecret(value, SecretPlaces.Certainty.LITERAL);
-                } else if (SecretPlaces.isSecretVariable(name)) {
-                    listener.onSecret(value, SecretPlaces.certaintyAfter(name));
-                }
-                if (!BUILD_VARIABLE.matcher(name).matches()) {
-                    new SecretPlaces(listener).maskText(value);
-                }
-            });
-        }
-
-        /** The output must show these names, such as the topics, even if one of them is also a password. */
-        void addNames(Collection<String> visibleNames) {
-            names.addAll(visibleNames);
-        }
-
-        private void add(String value, SecretPlaces.Certainty certainty, SecretValue.Reach reachOfGuess) {
-            if (certainty != SecretPlaces.Certainty.LITERAL) {
-                VARIABLE.matcher(value).results().forEach(reference -> referencedVariables.add(reference.group(1)));
-                if (REFERENCE.matcher(value).matches() || (value.startsWith("/") && new File(value).exists())) {
-                    return;
-                }
-            }
-
-            boolean isPlain = SecretPlaces.isPlainWords(value);
-            SecretValue.Reach reach = switch (certainty) {
-                case GUESS -> isPlain ? SecretValue.Reach.IN_PLACE : reachOfGuess;
-                case LIKELY -> isPlain ? SecretValue.Reach.IN_PROGRAM_OUTPUT : SecretValue.Reach.EVERYWHERE;
-                case CERTAIN, LITERAL -> SecretValue.Reach.EVERYWHERE;
-            };
-            for (String form : formsOf(value)) {
-                if (certainty != SecretPlaces.Certainty.GUESS) {
-                    guesses.remove(form);
-                } else if (!reaches.containsKey(form)) {
-                    guesses.add(form);
-                }
-                reaches.merge(form, reach, (first, second) -> Collections.max(List.of(first, second)));
-            }
-        }
-
-        /** A log is masked line by line, and a program may print a single cookie, or a URL's decoded password. */
-        private static Set<String> formsOf(String value) {
-            Set<String> forms =
-                    new HashSet<>(List.of(value, SCHEME.matcher(value).replaceFirst("")));
-            LINE_BREAK.splitAsStream(value).map(String::strip).forEach(forms::add);
-            (HAS_DELIMITER.matcher(value).matches() ? FRAGMENT : HEADER_PART)
-                    .matcher(value)
-                    .results()
-                    .map(part -> part.group(1))
-                    .filter(part -> !SecretPlaces.isPlainWords(part))
-                    .forEach(forms::add);
-            if (!INVALID_ESCAPE.matcher(value).find()) {
-                forms.add(URLDecoder.decode(value.replace("+", "%2B"), UTF_8));
-                forms.add(URLDecoder.decode(value, UTF_8));
-            }
-
-            forms.removeIf(form -> form.matches("\\s*|-----.*-----|\\*+"));
-            return forms;
-        }
-
-        /** The longest values come first, so that a secret which contains another one is masked whole. */
-        List<SecretValue> values() {
-            Comparator<String> longestFirst =
-                    Comparator.comparing(String::length).reversed();
-            return reaches.keySet().stream()
-                    .sorted(longestFirst.thenComparing(Comparator.naturalOrder()))
-                    .map(value ->
-                            new SecretValue(value, isName(value) ? SecretValue.Reach.IN_PLACE : reaches.get(value)))
-                    .toList();
-        }
-
-        private boolean isName(String value) {
-            return guesses.contains(value)
-                    ? names.stream().anyMatch(name -> name.contains(value))
-                    : names.contains(value);
-        }
-    }
-
     /**
      * Finds the secrets in a command. No list of names can be complete, so an HTTP header, a setting that ends with
      * "key", and a value that looks random are all secret unless they are known to be harmless.
      */
     public static final class SecretPlaces {
-        static final String MASK = "***";
-
         enum Certainty {
-            /** The value only looks random, or follows an unknown header or key. */
+            /** The value only looks random, or its name may mean something else, as CACHE_KEY and AUTH_REALM do. */
             GUESS,
-            /** The name may describe a secret instead of holding it, as "oauthbearer.scope" does. */
-            LIKELY,
             CERTAIN,
             /** The value is certain, and its quotes show that it doesn't refer to a variable. */
             LITERAL
         }
 
-        /** Gets each secret, and each reference to a variable that contains one. */
-        interface Listener {
-            void onSecret(String value, Certainty certainty);
-        }
+        /** A secret, or a reference to a variable that contains one. The lead is the text before it. */
+        record Found(String lead, String value, Certainty certainty) {}
 
         /** A name such as PASSWORD_FILE says where a secret is, and its value isn't secret. */
-        private static final String NAME = "(?:(?i:password|passwd|passphrase|secret|token|credentials?|_key|bearer"
-                + "|signature|webhook|masterauth|(?<!by|com)pass|(?:api|access|private|account|secret)[.-]?key"
+        private static final String NAME = "(?:(?i:password|passwd|passphrase|secret|token|credentials?|bearer"
+                + "|signature|webhook|masterauth|(?<!by|com)pass|(?:api|access|private|account|secret)[._-]?key"
                 + "|(?<![a-z])(?:pwd|pw|auth|sig))|(?<=[a-z])Pwd)"
                 + "(?:\\d+|Value|[_.-][\\w.-]{1,40})?"
                 + "(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms|topic|limit|serializer|field"
@@ -4744,7 +4824,7 @@ public class KillNode implements Callable<Integer> {
         /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
         private static final String KEY =
                 "(?<!(?i:input|output|print|parse|partition|message|record|routing|primary|sort"
-                        + "|idempotency)[.-]?)(?:(?<=\\w)[.-](?i:key)|(?<=[a-z])Key|(?<=[?&])key)";
+                    + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)|(?<=[a-z])Key|(?<=[?&])key)";
 
         private static final String SETTING = "(?:" + NAME + "|" + KEY + ")";
         private static final String LOGIN_HEADER = "(?i:authorization|cookies?)";
@@ -4788,11 +4868,11 @@ public class KillNode implements Callable<Integer> {
                         "\\b(?i:password|secret|identified(?: +with +\\S+)? +(?:by|as))[ (]+[EeNn]?"
                                 + "(?:['\"\\\\]++([^'\"\\\\]+)|(?:\\\\?\\$){2}([^$\\\\]+))",
                         "\\b(?i:identified +by|requirepass|masterauth) +(?![EeNn]?['\"\\\\]|(?i:password))" + VALUE,
-                        "://[^\\s/:@]*:(?:" + QUOTED + "|((?!\\d+/)[^\\s'\"]+))@",
+                        "://[^\\s/:@]*:(?:" + QUOTED + "|((?!\\d+/)[^\\s'\"]{1,500}))@",
                         "https?://([^\\s/:@'\"]+)@",
                         "\\b(eyJ[\\w-]{10,}+\\.[\\w-]++\\.[\\w-]++)",
                         "\\bcurl" + SAME_COMMAND + "(?:-[a-zA-Z]*u|--user) *['\"]?([^\\s:'\"]+):(?=['\"]?(?:\\s|$))",
-                        "\\w:(?:" + QUOTED + "|([^\\s'\"]+))@tcp\\(",
+                        "\\w:(?:" + QUOTED + "|([^\\s'\"]{1,200}))@tcp\\(",
                         "jdbc:oracle:\\w+:\\w+/(?:" + QUOTED + "|([^\\s@]+))@",
                         "\\bsqlcmd" + SAME_COMMAND + "-P *" + VALUE,
                         "\\b(?:mysql|mariadb)(?:admin|dump|-admin|-dump)?" + SAME_COMMAND + "-p" + VALUE,
@@ -4805,29 +4885,6 @@ public class KillNode implements Callable<Integer> {
 
         /** A broker's login module lists each user's password under the name of that user. */
         private static final Pattern JAAS_USER = Pattern.compile("\\buser_[\\w.-]+ *= *" + VALUE);
-
-        private static final Pattern SEVERAL_SETTINGS = Pattern.compile("[\\w.-]++=\\S*+(?:\\s++[\\w.-]++=\\S*+)++");
-        private static final Pattern JAAS_SETTING = Pattern.compile("(?s)[\\w.=-]*jaas\\.config=(.+)");
-        private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]+");
-        private static final Pattern VALID_JAAS = Pattern.compile("(?:\\s*+" + JAAS_WORD + "\\s++[A-Za-z]++(?:\\s++"
-                + JAAS_WORD + "\\s*+=\\s*+(?:" + QUOTED + "|[A-Za-z_$][\\w$.-]*+))*+\\s*+;)++\\s*+");
-
-        /** Inside a single argument, a password may contain quotes and spaces. */
-        private static final List<Pattern> PLACES_IN_ARGUMENT = Stream.of(
-                        "(?s)^[^\\s'\"]*?://[^\\s/:@]*:((?!\\d+(?:[/,?\\s]|$)).+)@",
-                        "(?s)^(?:[\\w.-]+=)?[\\w.-]+:((?!//|\\d+,).+)@[\\w.-]+:\\d+$",
-                        "(?s)^[^\\s'\"]*?://[^\\s'\"]*?[?&][\\w.-]*?" + SETTING + "=([^&]+)")
-                .map(Pattern::compile)
-                .toList();
-
-        /** Each place has one of these before it, or an @ after it. The patterns are too slow for a whole log. */
-        private static final List<String> PLACE_HINTS =
-                List.of(("pass pw secret token credential key auth bearer sig webhook"
-                                + " cookie identified user_ -h curl wget sqlcmd mysql mariadb -cli mongo cqlsh")
-                        .split(" "));
-
-        /** This stands for a value in a test of its place, and occurs in no real text. */
-        private static final String PROBE = "q0probe0q";
 
         /** A whole word or a whole value. An image's tag and the parts of a path or a class name don't count. */
         private static final Pattern LONG_WORD =
@@ -4848,18 +4905,22 @@ public class KillNode implements Callable<Integer> {
         private static final Pattern NOT_A_SECRET = Pattern.compile(
                 "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
-        /** These match the text before a value. An unknown header or key may just as well contain a topic's name. */
-        private static final Pattern MAYBE_SECRET = Pattern.compile("(?i:key)\\W*$|(?<!\\S)" + HEADER_OPTION + "\\b");
+        /** Matches the text before a value if it plainly says that the value is a secret. */
+        private static final Pattern PLAIN_NAME = Pattern.compile(
+                "(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+                    + "|credentials?|bearer|masterauth|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
-        private static final Pattern UNSURE_NAME = Pattern.compile("(?i)(?:key|(?:secret|token|credentials?|bearer|auth"
-                + "|signature|webhook)[_.-][\\w.-]*+(?<!secret|token|password))\\W*$");
+        /** Any other name with these words, and any other header, may just as well precede a topic's name. */
+        private static final Pattern VAGUE_NAME =
+                Pattern.compile("(?i:key|auth|sig|webhook|secret|token|credential|bearer)" + "[\\w.-]*+\\W*$|(?<!\\S)"
+                        + HEADER_OPTION + "\\b");
 
-        private static final Pattern SURELY_SECRET = Pattern.compile(NAME + "|" + LOGIN_HEADER);
-        private static final Pattern PLAIN_WORDS =
-                Pattern.compile("(?=.{0,24}$)[A-Za-z][a-z]*+(?:[-_./ ][A-Za-z][a-z]*+)*+");
+        /** Matches a server without credentials or a path, or the placeholder of a dependency. */
+        private static final Pattern ADDRESS = Pattern.compile(
+                "(?:\\w+://)?(?:localhost|(?:\\d+\\.){3}\\d+|[\\w.-]+:\\d{2,5}|\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?)/?");
 
         private static final Pattern SECRET_VARIABLE =
-                Pattern.compile("(?!PWD$).*(?:" + NAME + "|" + LOGIN_HEADER + ")");
+                Pattern.compile("(?!PWD$).*(?:" + SETTING + "|" + LOGIN_HEADER + ")");
         private static final Pattern SECRET_OPTION =
                 Pattern.compile("(?!--no-)--?[\\w.-]*(?:" + SETTING + "|" + LOGIN_HEADER + ")");
         private static final Pattern SECRET_ASSIGNMENT =
@@ -4871,32 +4932,11 @@ public class KillNode implements Callable<Integer> {
 
         private static final Pattern SECRET_HTTP_HEADER =
                 Pattern.compile(NOT_A_HARMLESS_HEADER + "([A-Za-z][\\w-]*: *+)(?!//|\\d+$)(.+)");
-        private static final Pattern BEFORE_SHELL_LINE =
-                Pattern.compile("-[a-z]*c|--[\\w-]*command|--setup|--companion");
 
-        private final Listener listener;
+        private final Consumer<Found> listener;
 
-        SecretPlaces(Listener listener) {
+        SecretPlaces(Consumer<Found> listener) {
             this.listener = listener;
-        }
-
-        /** Returns true if a value between these two texts is a secret. They may have further quotes for a shell. */
-        static boolean isPlaceBetween(String before, String after) {
-            String lowerCase = before.toLowerCase(Locale.ROOT);
-            if (!after.startsWith("@") && PLACE_HINTS.stream().noneMatch(lowerCase::contains)) {
-                return false;
-            }
-
-            // The start of a long JAAS setting may be out of sight.
-            String text = (before.contains("user_") ? "LoginModule " : "") + before + PROBE + after;
-            String unquoted = text.replaceAll("['\"\\\\]", "");
-            return isProbeSecretIn(text) || (!unquoted.equals(text) && isProbeSecretIn(unquoted));
-        }
-
-        private static boolean isProbeSecretIn(String text) {
-            List<String> found = new ArrayList<>();
-            new SecretPlaces((value, certainty) -> found.add(value)).maskText(text);
-            return found.stream().anyMatch(value -> value.contains(PROBE));
         }
 
         /** Matches a quoted header, whose value lasts until the closing quote. */
@@ -4904,79 +4944,35 @@ public class KillNode implements Callable<Integer> {
             return before + "(?:'" + start + "([^'\\n]+)'|\\\\?\"" + start + "([^\\n]+?)\\\\?\"(?![^\\s;|&)<>]))";
         }
 
-        static boolean isSecretVariable(String name) {
-            return SECRET_VARIABLE.matcher(name).matches();
-        }
-
-        /** Masking such a value everywhere would garble the commands and the logs. */
-        static boolean isPlainWords(String value) {
-            return PLAIN_WORDS.matcher(value).matches();
-        }
-
-        private void report(String before, String value) {
-            boolean isGuess = MAYBE_SECRET.matcher(before).find()
-                    && !SURELY_SECRET.matcher(before).find();
-            listener.onSecret(value, isGuess ? Certainty.GUESS : certaintyAfter(before));
-        }
-
-        static Certainty certaintyAfter(String name) {
-            return UNSURE_NAME.matcher(name).find() ? Certainty.LIKELY : Certainty.CERTAIN;
-        }
-
-        List<String> maskArguments(List<String> arguments) {
-            List<String> masked = new ArrayList<>();
-            String previous = "";
-            for (String argument : arguments) {
-                boolean isWholeCommand = previous.equals("--") && masked.size() == arguments.size() - 1;
-                boolean isShellLine =
-                        isWholeCommand || BEFORE_SHELL_LINE.matcher(previous).matches();
-                masked.add(isShellLine ? maskShellLine(argument) : maskArgument(previous, argument));
-                previous = argument;
+        void searchVariable(String name, String value) {
+            if (SECRET_VARIABLE.matcher(name).matches()) {
+                report(name + "=", value, certaintyAfter(name));
             }
-            return masked;
         }
 
-        /** The listener also gets each secret as the program receives it, which may join several quoted parts. */
-        private String maskShellLine(String line) {
-            List<String> words = ShellWords.split(line);
-            if (!words.equals(List.of(line))) {
-                maskArguments(words);
-            }
-            return maskText(line);
+        private static Certainty certaintyAfter(String name) {
+            return VAGUE_NAME.matcher(name).find() && !PLAIN_NAME.matcher(name).find()
+                    ? Certainty.GUESS
+                    : Certainty.CERTAIN;
         }
 
-        /** Kafka's error about a malformed value can quote any word of it, so all unusual words count as secrets. */
-        private void reportIfMalformedJaas(String argument) {
-            Matcher setting = JAAS_SETTING.matcher(argument);
-            if (setting.matches() && !VALID_JAAS.matcher(setting.group(1)).matches()) {
-                listener.onSecret(setting.group(1), Certainty.CERTAIN);
-                JAAS_WORD
-                        .matcher(setting.group(1))
-                        .results()
-                        .map(MatchResult::group)
-                        .filter(word -> !isPlainWords(word) && !word.endsWith("LoginModule"))
-                        .forEach(word -> listener.onSecret(word, Certainty.CERTAIN));
+        /** Returns false if the value is harmless despite its place. */
+        private boolean report(String lead, String value, Certainty certainty) {
+            if (NOT_A_SECRET.matcher(value).matches()
+                    || (certainty == Certainty.GUESS && ADDRESS.matcher(value).matches())) {
+                return false;
             }
+
+            listener.accept(new Found(lead, value, certainty));
+            return true;
         }
 
         /** Without a shell, a secret lasts until the end of its argument. */
-        private String maskArgument(String previous, String argument) {
-            reportIfMalformedJaas(argument);
-            if (SEVERAL_SETTINGS.matcher(argument).matches()) {
-                maskArguments(List.of(argument.split("\\s+")));
-            }
-
-            String partlyMasked = argument;
-            for (Pattern place : PLACES_IN_ARGUMENT) {
-                partlyMasked = mask(partlyMasked, place);
-            }
-            partlyMasked = maskText(partlyMasked);
-
-            if (SECRET_OPTION.matcher(previous).matches()
-                    && !argument.startsWith("-")
-                    && !argument.matches(PLACEHOLDERS)) {
-                report(previous, argument);
-                return MASK;
+        void searchArgument(String previous, String argument) {
+            maskText(argument);
+            if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-")) {
+                report(previous + " ", argument, certaintyAfter(previous));
+                return;
             }
 
             Pattern named = SECRET_ASSIGNMENT;
@@ -4987,15 +4983,13 @@ public class KillNode implements Callable<Integer> {
             }
 
             Matcher parts = named.matcher(argument);
-            if (!parts.matches() || NOT_A_SECRET.matcher(parts.group(2)).matches()) {
-                return partlyMasked;
+            if (parts.matches()) {
+                // The scheme of a header is already known not to be secret.
+                boolean hasScheme = parts.group(1).matches("(?i).*authorization: *");
+                String value = hasScheme ? parts.group(2).replaceFirst("^" + SCHEME, "") : parts.group(2);
+                String lead = argument.substring(0, argument.length() - value.length());
+                report(lead, value, certaintyAfter((named == SECRET_HTTP_HEADER ? "-H " : "") + parts.group(1)));
             }
-
-            // The scheme of a header is already known not to be secret.
-            String value = parts.group(2);
-            boolean hasScheme = parts.group(1).matches("(?i).*authorization: *");
-            report(previous + " " + parts.group(1), hasScheme ? value.replaceFirst("^" + SCHEME, "") : value);
-            return parts.group(1) + MASK;
         }
 
         String maskText(String text) {
@@ -5016,22 +5010,22 @@ public class KillNode implements Callable<Integer> {
                         .findFirst()
                         .orElseThrow();
                 String value = match.group(group);
-                if (NOT_A_SECRET.matcher(value).matches() || (place == LONG_WORD && !looksRandom(value))) {
+                if (place == LONG_WORD && !looksRandom(value)) {
                     continue;
                 }
 
                 boolean isReference = REFERENCE.matcher(value).matches();
                 boolean isSingleQuoted = text.startsWith("'", match.start(group) - 1);
+                Certainty certainty = certaintyAfter(text.substring(match.start(), match.start(group)));
                 if (place == LONG_WORD) {
-                    listener.onSecret(value, Certainty.GUESS);
+                    certainty = Certainty.GUESS;
                 } else if (isReference && isSingleQuoted) {
-                    listener.onSecret(value, Certainty.LITERAL);
-                } else {
-                    report(text.substring(match.start(), match.start(group)), value);
+                    certainty = Certainty.LITERAL;
                 }
 
-                if (!isReference || isSingleQuoted) {
-                    result.append(text, copiedUpTo, match.start(group)).append(MASK);
+                boolean isSecret = report(SecretValue.leadOf(text, match.start(group)), value, certainty);
+                if (isSecret && (!isReference || isSingleQuoted)) {
+                    result.append(text, copiedUpTo, match.start(group)).append(Secrets.MASK);
                     copiedUpTo = match.end(group);
                 }
             }
@@ -5053,27 +5047,41 @@ public class KillNode implements Callable<Integer> {
 
     /** Finds one secret in a text, even if a shell, JSON, XML or a URL has escaped some of its characters. */
     public static final class SecretValue {
-        /** Says in which texts a value is masked. The constants are ordered from the narrowest to the widest. */
+        /** Says in which texts a value is masked. Each constant includes the ones before it. */
         public enum Reach {
-            /** Only after a name such as "password=", because the value is common in other text. */
+            /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
             IN_PLACE,
-            /** Also anywhere in the output of the user's programs. */
-            IN_PROGRAM_OUTPUT,
+            /** A value such as "order-service" may well be the name of a topic that a message mentions. */
+            IN_FOREIGN_TEXT,
+            /** An unusual value is masked in messages too, but a table may have a topic with that name. */
+            IN_OWN_TEXT,
+            /** The value has a character that names don't have. */
             EVERYWHERE
         }
 
-        /** Test servers have passwords such as "postgres" or "test", which are also the names of users and files. */
-        private static final Pattern WELL_KNOWN =
-                Pattern.compile("(?i)postgres|mysql|mariadb|redis|kafka|test|root|admin"
-                        + "|guest|user|pass|password|secret|example|broker|client|producer|consumer|localhost");
+        /** Test servers have such passwords, but these are also users, settings, counts and addresses. */
+        private static final Pattern COMMON =
+                Pattern.compile("(?is).{0,3}|\\d{1,7}|(\\d+\\.){3}\\d+(:\\d+)?|true|false|none"
+                    + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password|secret|example|broker"
+                    + "|client|producer|consumer|localhost");
 
-        /** Such a value is also a setting, a count or a record's ID. */
-        private static final Pattern COMMON = Pattern.compile("(?is).{0,3}|true|false|none|null|\\d{1,8}");
+        /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
+        private static final Pattern ORDINARY = Pattern.compile(
+                "(?!(?=.*\\p{Lu})(?=.*\\p{Ll}).*\\d)(?:(?:\\p{Ll}{0,15}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+\\d{0,4}+"
+                        + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,12}+|\\p{Alnum}{1,4}+)(?:[-_./:, ]++|$))++");
 
-        private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,9}|[A-Z]{1,10}");
+        private static final int MIN_TOKEN_LENGTH = 6;
+
+        /** These leads mark a secret, even if the user has given it under another name. */
+        private static final Pattern GENERAL_LEAD = Pattern.compile("(pass(word|wd)?|pwd|secret|token)[=:]$");
+
+        private static final int MAX_LEAD_CHARS = 60;
 
         /** A letter before a word doesn't belong to it if it ends a color, an escape or a short option. */
-        static final String WORD_START = "(?:(?<![A-Za-z])|(?<=[\\d\\[]m|\\\\[nrt]|%\\p{XDigit}{2}|-[A-Za-z]))";
+        private static final Pattern NAME_BEFORE = Pattern.compile(
+                "(?<=\\p{Alnum}[._/-]?)(?<![\\[;]\\d{0,3}m|\\\\[nrt]|\\\\u\\w{4}|%\\p{XDigit}{2}|(?<!\\w)-[A-Za-z])");
+
+        private static final Pattern NAME_AFTER = Pattern.compile("[._/-]?\\p{Alnum}|:\\d");
 
         /** Each level of quoting adds some of these characters, so their number isn't compared. */
         private static final String QUOTING = "(?:['\"\\\\]|&(?:quot|apos|#39|#x27|#34);|%2[27]|%5C|u002[27])";
@@ -5085,55 +5093,143 @@ public class KillNode implements Callable<Integer> {
         /** The pattern for a longer value could overflow the stack, so such a value is only found as it is. */
         private static final int MAX_ESCAPED_LENGTH = 500;
 
-        /** A shorter value that ends with a digit may be the start of a record's ID, as "order-1" is of "order-12". */
-        private static final int MAX_ID_LENGTH = 12;
-
-        final String text;
-        final Reach reach;
+        private final String text;
+        private final Pattern pattern;
 
         /** No escaping changes this part of the value, so a text without it needs no search. */
         private final String anchor;
 
-        private final Pattern pattern;
+        /** Masking the value any further could damage other text. */
+        private final Reach safeReach;
 
-        /** The reach is narrowed further if masking the value would damage other text. */
-        SecretValue(String value, Reach widestReach) {
-            String unquoted = OUTER_QUOTING.matcher(value).replaceAll("");
-            text = unquoted.isEmpty() ? value : unquoted;
-            reach = Collections.min(List.of(widestReach, reachOf(text)));
+        private final Set<String> leads = new CopyOnWriteArraySet<>();
+        private volatile Reach reach = Reach.IN_PLACE;
+
+        SecretValue(String text) {
+            this.text = text;
+            pattern = Pattern.compile(toRegex(text));
+            safeReach = safeReachOf(text);
             anchor = Arrays.stream(text.split("\\P{Alnum}+"))
                     .max(Comparator.comparing(String::length))
                     .orElse("");
-
-            pattern = Pattern.compile(withBoundaries(toRegex(text)));
         }
 
-        private String withBoundaries(String regex) {
-            if (isOrdinaryWord()) {
-                return WORD_START + regex + "(?![A-Za-z])";
-            }
-
-            boolean mayStartId = text.length() <= MAX_ID_LENGTH && text.matches("(?s).*\\d");
-            return (text.matches("\\d+") ? "(?<!\\d)" : "") + regex + (mayStartId ? "(?!\\d)" : "");
-        }
-
-        private static Reach reachOf(String value) {
-            if (COMMON.matcher(value).matches() || WELL_KNOWN.matcher(value).matches()) {
+        private static Reach safeReachOf(String value) {
+            if (COMMON.matcher(value).matches()) {
                 return Reach.IN_PLACE;
+            } else if (ORDINARY.matcher(value).matches()) {
+                return Reach.IN_FOREIGN_TEXT;
             }
-            return ORDINARY_WORD.matcher(value).matches() ? Reach.IN_PROGRAM_OUTPUT : Reach.EVERYWHERE;
+            return value.matches("[\\w.-]++") ? Reach.IN_OWN_TEXT : Reach.EVERYWHERE;
         }
 
-        boolean isOrdinaryWord() {
-            return ORDINARY_WORD.matcher(text).matches();
+        /** Returns true if the value is too unusual to occur in other text by chance. */
+        static boolean isToken(String value) {
+            return value.length() >= MIN_TOKEN_LENGTH
+                    && !ORDINARY.matcher(value).matches();
+        }
+
+        static String withoutQuotes(String value) {
+            return OUTER_QUOTING.matcher(value).replaceAll("");
+        }
+
+        synchronized void addPlace(String before, Reach widest) {
+            reach = Collections.max(List.of(reach, Collections.min(List.of(widest, safeReach))));
+            String lead = leadOf(before, before.length());
+            if (!lead.isBlank()) {
+                leads.add(lead);
+            }
+        }
+
+        void addPlacesIn(String command, Set<String> visibleNames) {
+            pattern.matcher(command)
+                    .results()
+                    .filter(match -> isWithinReach(command, match, Reach.IN_FOREIGN_TEXT, visibleNames))
+                    .forEach(match -> addPlace(leadOf(command, match.start()), reach));
         }
 
         boolean mayBeIn(String other) {
             return other.contains(anchor);
         }
 
-        Matcher matcher(String other) {
-            return pattern.matcher(other);
+        String hideIn(String context, String other, Reach needed, Set<String> visibleNames) {
+            String whole = context.isEmpty() ? other : context + other;
+            StringBuilder hidden = new StringBuilder();
+            int copiedUpTo = context.length();
+            Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
+            while (match.find()) {
+                if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
+                    hidden.append(whole, copiedUpTo, match.start()).append(Secrets.MASK);
+                    copiedUpTo = match.end();
+                }
+            }
+            return hidden.isEmpty() ? other : hidden + whole.substring(copiedUpTo);
+        }
+
+        private boolean isInPlace(String whole, MatchResult match) {
+            String lead = leadOf(whole, match.start());
+            if (whole.startsWith("@", match.end())
+                    && (lead.endsWith(":") || lead.endsWith("/") && !lead.endsWith("//"))) {
+                return true;
+            }
+
+            boolean isLed = (lead.endsWith("=") || lead.endsWith(":"))
+                    && GENERAL_LEAD.matcher(lead).find();
+            for (String known : leads) {
+                isLed |= lead.endsWith(known);
+            }
+            return isLed && (isUnusual() || !isAt(NAME_AFTER, whole, match.end()));
+        }
+
+        /** A part of a longer name isn't the secret. However, a program may attach a token to anything. */
+        private boolean isWithinReach(String whole, MatchResult match, Reach needed, Set<String> visibleNames) {
+            if (reach.compareTo(needed) < 0) {
+                return false;
+            }
+
+            boolean mayBeAttached = reach == Reach.EVERYWHERE || (isUnusual() && needed == Reach.IN_FOREIGN_TEXT);
+            if (!mayBeAttached && (isAt(NAME_BEFORE, whole, match.start()) || isAt(NAME_AFTER, whole, match.end()))) {
+                return false;
+            }
+            return visibleNames.stream()
+                    .noneMatch(
+                            name -> name.contains(text) && whole.startsWith(name, match.start() - name.indexOf(text)));
+        }
+
+        private boolean isUnusual() {
+            return safeReach.compareTo(Reach.IN_OWN_TEXT) >= 0;
+        }
+
+        private static boolean isAt(Pattern boundary, String whole, int position) {
+            return boundary.matcher(whole)
+                    .region(position, whole.length())
+                    .useTransparentBounds(true)
+                    .lookingAt();
+        }
+
+        /** Returns the word and the punctuation before a position, such as "password=" or "-a ", without any quotes. */
+        static String leadOf(String whole, int position) {
+            int limit = Math.max(0, position - MAX_LEAD_CHARS);
+            int wordEnd = position;
+            String punctuation = "";
+            while (wordEnd > limit && !Character.isLetterOrDigit(whole.charAt(wordEnd - 1))) {
+                char character = whole.charAt(--wordEnd);
+                if (Character.isWhitespace(character)) {
+                    punctuation = punctuation.isEmpty() ? " " : punctuation;
+                } else if ("'\"\\,".indexOf(character) < 0) {
+                    punctuation = character + punctuation.strip();
+                }
+            }
+
+            int wordStart = wordEnd;
+            while (wordStart > limit && isInWord(whole.charAt(wordStart - 1))) {
+                wordStart--;
+            }
+            return whole.substring(wordStart, wordEnd).toLowerCase(Locale.ROOT).concat(punctuation);
+        }
+
+        private static boolean isInWord(char character) {
+            return Character.isLetterOrDigit(character) || "._-".indexOf(character) >= 0;
         }
 
         private static String toRegex(String value) {
@@ -5176,105 +5272,97 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * The passwords and tokens of one command. They are collected when the options, files and environment are read, and
-     * masked where text leaves the program, because people upload logs and reports. This class is thread-safe.
+     * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always masked
+     * in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This class is
+     * thread-safe.
      */
     public static final class Secrets {
-        public static final String MASK = SecretPlaces.MASK;
+        public static final String MASK = "***";
+
+        /** Matches a topic, a group, an ID, a path or an address. */
+        static final Pattern NAME = Pattern.compile("[\\w./-]++(:\\d++)?");
 
         /** Matches a string, and the colon that makes it a field's name. */
         private static final Pattern JSON_STRING = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")(\\s*+:)?");
 
-        /** Readers identify an event, a verdict or a record by these fields. */
-        private static final Set<String> IDENTIFYING_FIELDS =
-                Set.of("ts", "at", "source", "type", "verdict", "topic", "group", "id", "key");
+        /** Unlike a topic's name, these fields may contain any character. */
+        private static final Set<String> IDENTIFYING_FIELDS = Set.of("group", "producer", "id", "key");
 
-        /** This much text around a value is enough to tell whether it stands in the place of a secret. */
-        private static final int CONTEXT_BEFORE_CHARS = 350;
+        private static final Pattern NOT_A_SECRET = Pattern.compile("[\\s*'\"]*|-----.*-----|\\{env\\.\\w+}");
+        private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
-        private static final int CONTEXT_AFTER_CHARS = 8;
+        /** The longest values come first, so that a secret which contains another one is masked whole. */
+        private final Map<String, SecretValue> values = new ConcurrentSkipListMap<>(
+                Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-        private static final Pattern NAME_CONTINUATION = Pattern.compile("[.-]?\\w");
+        /** The user has typed these names, so they stay visible even if they contain a password. */
+        final Set<String> typedNames = ConcurrentHashMap.newKeySet();
 
-        private final SecretCollector collector = new SecretCollector();
-        private final Set<List<String>> seenArguments = new HashSet<>();
-        private volatile List<SecretValue> values = List.of();
-
-        /** Collects the secrets in a command line, and in the environment that its programs inherit. */
-        public static Secrets in(List<String> arguments, Map<String, String> environment) {
-            Secrets secrets = new Secrets();
-            secrets.addArguments(arguments);
-            secrets.addEnvironment(environment);
-            return secrets;
+        /** The lead is the text before the secret, such as "password=". */
+        void add(String lead, String secret) {
+            add(lead, secret, SecretValue.Reach.EVERYWHERE);
         }
 
-        public synchronized void addArguments(List<String> arguments) {
-            if (seenArguments.add(List.copyOf(arguments))) {
-                collector.addArguments(arguments);
-                values = collector.values();
+        /** A log is masked line by line, a program may decode a URL, and a parser's error may quote only a fragment. */
+        void add(String lead, String secret, SecretValue.Reach widest) {
+            List<String> forms = new ArrayList<>(List.of(secret.split("\\R|(\\\\r)?\\\\n")));
+            forms.add(secret);
+            if (!INVALID_ESCAPE.matcher(secret).find()) {
+                forms.add(URLDecoder.decode(secret.replace("+", "%2B"), UTF_8));
+                forms.add(URLDecoder.decode(secret, UTF_8));
+            }
+
+            forms.forEach(form -> put(lead, form, widest));
+            if (widest == SecretValue.Reach.EVERYWHERE) {
+                List.of(secret.split("[,;&|<>'\"#?]")).forEach(fragment -> addPart(lead, fragment));
             }
         }
 
-        void addProperties(Properties properties) {
-            addArguments(properties.entrySet().stream()
-                    .map(property -> property.getKey() + "=" + property.getValue())
-                    .toList());
+        /** Adds a part of a secret. An ordinary word is masked only after the lead. */
+        void addPart(String lead, String part) {
+            put(lead, part, SecretValue.isToken(part) ? SecretValue.Reach.EVERYWHERE : SecretValue.Reach.IN_PLACE);
         }
 
-        /** Only a command that runs the user's programs needs this, because nothing else prints the environment. */
-        public synchronized void addEnvironment(Map<String, String> environment) {
-            collector.addEnvironment(environment);
-            values = collector.values();
+        private void put(String lead, String form, SecretValue.Reach widest) {
+            String text = SecretValue.withoutQuotes(form);
+            if (!NOT_A_SECRET.matcher(text).matches()) {
+                values.computeIfAbsent(text, SecretValue::new).addPlace(lead, widest);
+            }
         }
 
-        /** Keeps names such as topics and paths visible, even if one of them looks like a secret. */
-        synchronized void keepVisible(Collection<String> names) {
-            collector.addNames(names);
-            values = collector.values();
+        /** Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret. */
+        void addPlacesIn(String command) {
+            values.values().forEach(value -> value.addPlacesIn(command, typedNames));
         }
 
-        /** Masks whatever stands in the place of a secret, even if it wasn't collected. */
-        public static String mask(String line) {
-            return new SecretPlaces((secret, certainty) -> {}).maskText(line);
+        boolean hasValues() {
+            return !values.isEmpty();
         }
 
-        /** Masks the secrets in the arguments of a command that doesn't go through a shell. */
-        public static List<String> mask(List<String> arguments) {
-            return new SecretPlaces((secret, certainty) -> {}).maskArguments(arguments);
-        }
-
-        /** Masks the collected secrets in the output of a user's program. */
+        /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
-            return hideFrom(SecretValue.Reach.IN_PROGRAM_OUTPUT, text);
+            return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
         }
 
-        /** Masks the collected secrets in a message or a report. A password may be one of its own words. */
+        /** Masks a message or a report. */
         public String hideInOwnText(String text) {
-            return hideFrom(SecretValue.Reach.EVERYWHERE, text);
+            return hide("", text, SecretValue.Reach.IN_OWN_TEXT, typedNames);
         }
 
-        private String hideFrom(SecretValue.Reach neededReach, String text) {
+        /** Masks a result that a program may read, such as a table. No name in it changes. */
+        public String hideInData(String text) {
+            return hide("", text, SecretValue.Reach.EVERYWHERE, typedNames);
+        }
+
+        /** Masks the secrets that have the needed reach or are in their places. The context precedes the text. */
+        String hide(String context, String text, SecretValue.Reach needed, Set<String> visibleNames) {
             String hidden = text;
-            for (SecretValue value : values) {
+            for (SecretValue value : values.values()) {
                 if (value.mayBeIn(hidden)) {
-                    String searched = hidden;
-                    boolean isAlwaysMasked = value.reach.compareTo(neededReach) >= 0;
-                    hidden = value.matcher(searched)
-                            .replaceAll(match -> isAlwaysMasked || isInSecretPlace(searched, match) ? MASK : "$0");
+                    hidden = value.hideIn(context, hidden, needed, visibleNames);
                 }
             }
             return hidden;
-        }
-
-        private static boolean isInSecretPlace(String text, MatchResult match) {
-            int lineStart = text.lastIndexOf('\n', match.start()) + 1;
-            String before = text.substring(Math.max(lineStart, match.start() - CONTEXT_BEFORE_CHARS), match.start());
-            String after = text.substring(match.end(), Math.min(text.length(), match.end() + CONTEXT_AFTER_CHARS));
-
-            // A value that is only a part of a longer name, such as a class name, isn't the password.
-            boolean isInsideName =
-                    before.endsWith(".") || NAME_CONTINUATION.matcher(after).lookingAt();
-            return !isInsideName && SecretPlaces.isPlaceBetween(before, after);
         }
 
         /** Masks the text inside the strings of a JSON document, and leaves its structure and its numbers alone. */
@@ -5291,16 +5379,18 @@ public class KillNode implements Callable<Integer> {
                 if (string.group(2) != null) {
                     field = literal.substring(1, literal.length() - 1);
                 } else if (!IDENTIFYING_FIELDS.contains(field) && mayBeIn(literal)) {
-                    string.appendReplacement(hidden, Matcher.quoteReplacement(hideInJsonString(literal)));
+                    string.appendReplacement(hidden, Matcher.quoteReplacement(hideInField(field, literal)));
                 }
             }
             return string.appendTail(hidden).toString();
         }
 
-        private String hideInJsonString(String literal) {
+        private String hideInField(String field, String literal) {
             try {
                 String text = (String) JSON.std.anyFrom(literal);
-                String hidden = hideInOwnText(text);
+                var needed =
+                        NAME.matcher(text).matches() ? SecretValue.Reach.EVERYWHERE : SecretValue.Reach.IN_OWN_TEXT;
+                String hidden = hide(field + "=", text, needed, typedNames);
                 return hidden.equals(text) ? literal : ControlCharacters.escape(JSON.std.asString(hidden));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -5308,36 +5398,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            for (SecretValue value : values) {
-                if (value.mayBeIn(text)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /**
-         * Masks the arguments of a command that the user may repeat. An ordinary word isn't masked inside a path,
-         * because the mask would break the command.
-         */
-        public List<String> hide(List<String> arguments) {
-            List<String> hidden = new ArrayList<>();
-            for (String argument :
-                    mask(arguments.stream().map(this::hideInOwnText).toList())) {
-                boolean isInSecretPlace =
-                        !mask(String.join(" ", hidden) + " " + argument).endsWith(argument);
-                String text = argument;
-                for (SecretValue value : values) {
-                    if (isInSecretPlace || (value.reach != SecretValue.Reach.IN_PLACE && !value.isOrdinaryWord())) {
-                        text = value.matcher(text).replaceAll(MASK);
-                    } else if (value.reach != SecretValue.Reach.IN_PLACE) {
-                        String outsidePaths = "(?:" + value.text + "(?=@)|(?<!/)" + value.text + "(?![\\w./-]))";
-                        text = text.replaceAll(SecretValue.WORD_START + outsidePaths, MASK);
-                    }
-                }
-                hidden.add(text);
-            }
-            return hidden;
+            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 

@@ -1,4 +1,5 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
+//SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ConnectedAdmin.java
@@ -13,13 +14,15 @@
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
+//SOURCES ../lib/core/cli/KafkaSecrets.java
 //SOURCES ../lib/core/cli/LabCluster.java
+//SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Output.java
+//SOURCES ../lib/core/cli/ProgramSecrets.java
 //SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/cli/Runner.java
-//SOURCES ../lib/core/cli/SecretCollector.java
 //SOURCES ../lib/core/cli/SecretPlaces.java
 //SOURCES ../lib/core/cli/SecretValue.java
 //SOURCES ../lib/core/cli/Secrets.java
@@ -27,3 +30,4 @@
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
+//SOURCES ../lib/core/cli/WindowsAcl.java

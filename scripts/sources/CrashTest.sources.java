@@ -9,7 +9,6 @@
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
-//SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/os/DumpSignals.java
 //SOURCES ../lib/core/os/ProcessTree.java

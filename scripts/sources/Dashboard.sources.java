@@ -1,7 +1,7 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES Report.sources.java
-//SOURCES RunLock.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java

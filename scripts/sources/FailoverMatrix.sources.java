@@ -13,7 +13,6 @@
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/Acks.java
-//SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java

@@ -44,7 +44,6 @@
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/Acks.java
-//SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java

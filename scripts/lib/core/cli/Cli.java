@@ -42,6 +42,8 @@ public class Cli extends ExitCodes {
         /** How long Ctrl-C waits for the command to clean up. */
         public Duration patience = Runner.CLEANUP_TIMEOUT;
 
+        public CapturedLogs logs = new CapturedLogs(this);
+
         private boolean isClusterFixed;
         private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
@@ -80,7 +82,6 @@ public class Cli extends ExitCodes {
         public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.listener = listener;
-            secrets.addArguments(args);
             Runner runner = runner(script, new PrintWriter(Writer.nullWriter()), err);
             CommandLine.ParseResult parsed = runner.commandLine
                     .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
@@ -95,6 +96,9 @@ public class Cli extends ExitCodes {
             Runner runner = new Runner(script, this, options);
             runner.limitCleanupTo(() -> patience);
             Numbers.registerConverters(runner.commandLine);
+            if (runner.commandLine.getCommandSpec().args().stream().anyMatch(Runner::isProgram)) {
+                runner.secretFinder = new ProgramSecrets(secrets)::collectTyped;
+            }
 
             return runner;
         }
@@ -111,6 +115,7 @@ public class Cli extends ExitCodes {
             step.useStreams(new PrintWriter(Writer.nullWriter()), stepErr);
             step.listener = stepListener;
             step.secrets = secrets;
+            step.logs = logs;
             step.optionsForAdvice = optionsForAdvice;
 
             step.options.bootstrapServer = options.bootstrapServer;

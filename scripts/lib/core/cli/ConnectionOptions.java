@@ -156,7 +156,7 @@ public class ConnectionOptions {
         try {
             Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
             properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
-            secrets.addProperties(properties);
+            properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
             return properties;
         } catch (IOException | IllegalArgumentException e) {
             throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");

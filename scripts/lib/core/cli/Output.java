@@ -74,7 +74,7 @@ public class Output {
 
     /** With --json, stdout carries events, which {@link #publish} has masked without breaking their structure. */
     void useStreams(PrintWriter stdout, PrintWriter stderr) {
-        out = new MaskedStream(stdout, text -> json ? text : secrets.hideInOwnText(text));
+        out = new MaskedStream(stdout, text -> json ? text : secrets.hideInData(text));
         err = new MaskedStream(stderr, text -> secrets.hideInOwnText(text));
         originalOut = stdout;
         originalErr = stderr;

@@ -9,7 +9,6 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.*;
-import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
 
@@ -17,10 +16,6 @@ import picocli.CommandLine;
 public final class Runner {
     public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The values of these options name something that the output has to show. */
-    private static final String NAME_LABEL = "(?s)(TOPIC|GROUP|ID|NAME|NODE|DIR|FILE|PATH)\\b[^=:]*";
-
-    private static final String COMMAND_LABEL = "COMMAND";
     private static final int MAX_SUGGESTIONS = 3;
 
     public final CommandLine commandLine;
@@ -28,6 +23,9 @@ public final class Runner {
     private final ConnectionOptions connection;
     private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
     private Consumer<String> onEmptyFile = argument -> {};
+
+    /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
+    BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
     public Runner(Object command, Output output, ConnectionOptions connection) {
         this.output = output;
@@ -37,13 +35,14 @@ public final class Runner {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
                 .setExecutionStrategy(this::execute)
-                .setParameterExceptionHandler((e, arguments) -> explainUsage(e))
+                .setParameterExceptionHandler(this::explainUsage)
                 .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
         HelpLayout.install(commandLine);
 
         // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
         connection.secrets = output.secrets;
+        secretFinder = (arguments, matched) -> new KafkaSecrets(output.secrets).addArguments(arguments);
         output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
     }
 
@@ -73,7 +72,6 @@ public final class Runner {
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
             String[] expanded = expand(InputParser.unprotect(args).toArray(String[]::new));
-            output.secrets.addArguments(List.of(expanded));
             int code = commandLine.setExpandAtFiles(false).execute(expanded);
             output.closeEvents();
             if (isLost(out) && code == OK) {
@@ -96,8 +94,8 @@ public final class Runner {
     }
 
     private String[] expand(String... args) {
-        boolean runsProgram = commandLine.getCommandSpec().positionalParameters().stream()
-                .anyMatch(parameter -> parameter.paramLabel().equals(COMMAND_LABEL));
+        boolean runsProgram =
+                commandLine.getCommandSpec().positionalParameters().stream().anyMatch(Runner::isProgram);
         return commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, runsProgram, args) : args;
     }
 
@@ -108,7 +106,7 @@ public final class Runner {
 
         PrintStream log = System.err;
         if (output.verbose) {
-            System.setErr(MaskedStream.forLogging(log, output.secrets::hideInOwnText));
+            System.setErr(MaskedStream.forLogging(log, output.secrets::hide));
         }
         try {
             return new CommandLine.RunLast().execute(parsed);
@@ -119,29 +117,20 @@ public final class Runner {
         }
     }
 
-    /** The arguments were searched before they were parsed, because a usage error may repeat them. */
+    static boolean isProgram(CommandLine.Model.ArgSpec argument) {
+        return argument.paramLabel().equals("COMMAND");
+    }
+
     void collectSecrets(CommandLine.ParseResult parsed) {
-        Secrets secrets = output.secrets;
-        secrets.addArguments(List.of(connection.bootstrapServer));
+        var matched = parsed.matchedArgs().stream().distinct().toList();
+        matched.stream()
+                .filter(argument -> !isProgram(argument))
+                .flatMap(argument -> argument.stringValues().stream())
+                .filter(Secrets.NAME.asMatchPredicate())
+                .forEach(output.secrets.typedNames::add);
 
-        List<String> names = new ArrayList<>();
-        boolean runsPrograms = false;
-        for (var argument : new LinkedHashSet<>(parsed.matchedArgs())) {
-            if (argument.paramLabel().matches(NAME_LABEL)) {
-                names.addAll(argument.stringValues());
-            } else if (argument.paramLabel().equals(COMMAND_LABEL)) {
-                runsPrograms = true;
-                if (argument.isPositional()) {
-                    secrets.addArguments(Stream.concat(Stream.of("--"), argument.stringValues().stream())
-                            .toList());
-                }
-            }
-        }
-
-        if (runsPrograms) {
-            secrets.addEnvironment(System.getenv());
-        }
-        secrets.keepVisible(names);
+        new KafkaSecrets(output.secrets).addSetting(connection.bootstrapServer);
+        secretFinder.accept(parsed.originalArgs(), matched);
     }
 
     /** A failed write to a pipe or a socket only means that its reader has finished. */
@@ -151,8 +140,9 @@ public final class Runner {
                 && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
     }
 
-    private int explainUsage(CommandLine.ParameterException e) {
-        String message = withTypedChoices(e.getMessage()) + " (see --help)";
+    private int explainUsage(CommandLine.ParameterException e, String[] arguments) {
+        secretFinder.accept(List.of(arguments), List.of());
+        String message = output.secrets.hide(withTypedChoices(e.getMessage())) + " (see --help)";
         if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
             List<String> similar = similarOptions(unmatched);
             message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
@@ -190,7 +180,7 @@ public final class Runner {
     private int explain(Exception problem) {
         if (output.verbose) {
             output.secrets
-                    .hideInOwnText(Utils.stackTrace(problem))
+                    .hide(Utils.stackTrace(problem))
                     .lines()
                     .map(Output::printable)
                     .forEach(output.err::println);

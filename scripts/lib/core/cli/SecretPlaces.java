@@ -1,9 +1,7 @@
 package scripts.lib.core.cli;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.MatchResult;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -14,26 +12,20 @@ import java.util.stream.Stream;
  * "key", and a value that looks random are all secret unless they are known to be harmless.
  */
 public final class SecretPlaces {
-    static final String MASK = "***";
-
     enum Certainty {
-        /** The value only looks random, or follows an unknown header or key. */
+        /** The value only looks random, or its name may mean something else, as CACHE_KEY and AUTH_REALM do. */
         GUESS,
-        /** The name may describe a secret instead of holding it, as "oauthbearer.scope" does. */
-        LIKELY,
         CERTAIN,
         /** The value is certain, and its quotes show that it doesn't refer to a variable. */
         LITERAL
     }
 
-    /** Gets each secret, and each reference to a variable that contains one. */
-    interface Listener {
-        void onSecret(String value, Certainty certainty);
-    }
+    /** A secret, or a reference to a variable that contains one. The lead is the text before it. */
+    record Found(String lead, String value, Certainty certainty) {}
 
     /** A name such as PASSWORD_FILE says where a secret is, and its value isn't secret. */
-    private static final String NAME = "(?:(?i:password|passwd|passphrase|secret|token|credentials?|_key|bearer"
-            + "|signature|webhook|masterauth|(?<!by|com)pass|(?:api|access|private|account|secret)[.-]?key"
+    private static final String NAME = "(?:(?i:password|passwd|passphrase|secret|token|credentials?|bearer"
+            + "|signature|webhook|masterauth|(?<!by|com)pass|(?:api|access|private|account|secret)[._-]?key"
             + "|(?<![a-z])(?:pwd|pw|auth|sig))|(?<=[a-z])Pwd)"
             + "(?:\\d+|Value|[_.-][\\w.-]{1,40})?"
             + "(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms|topic|limit|serializer|field"
@@ -41,7 +33,7 @@ public final class SecretPlaces {
 
     /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
     private static final String KEY = "(?<!(?i:input|output|print|parse|partition|message|record|routing|primary|sort"
-            + "|idempotency)[.-]?)(?:(?<=\\w)[.-](?i:key)|(?<=[a-z])Key|(?<=[?&])key)";
+        + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)|(?<=[a-z])Key|(?<=[?&])key)";
 
     private static final String SETTING = "(?:" + NAME + "|" + KEY + ")";
     private static final String LOGIN_HEADER = "(?i:authorization|cookies?)";
@@ -84,11 +76,11 @@ public final class SecretPlaces {
                     "\\b(?i:password|secret|identified(?: +with +\\S+)? +(?:by|as))[ (]+[EeNn]?"
                             + "(?:['\"\\\\]++([^'\"\\\\]+)|(?:\\\\?\\$){2}([^$\\\\]+))",
                     "\\b(?i:identified +by|requirepass|masterauth) +(?![EeNn]?['\"\\\\]|(?i:password))" + VALUE,
-                    "://[^\\s/:@]*:(?:" + QUOTED + "|((?!\\d+/)[^\\s'\"]+))@",
+                    "://[^\\s/:@]*:(?:" + QUOTED + "|((?!\\d+/)[^\\s'\"]{1,500}))@",
                     "https?://([^\\s/:@'\"]+)@",
                     "\\b(eyJ[\\w-]{10,}+\\.[\\w-]++\\.[\\w-]++)",
                     "\\bcurl" + SAME_COMMAND + "(?:-[a-zA-Z]*u|--user) *['\"]?([^\\s:'\"]+):(?=['\"]?(?:\\s|$))",
-                    "\\w:(?:" + QUOTED + "|([^\\s'\"]+))@tcp\\(",
+                    "\\w:(?:" + QUOTED + "|([^\\s'\"]{1,200}))@tcp\\(",
                     "jdbc:oracle:\\w+:\\w+/(?:" + QUOTED + "|([^\\s@]+))@",
                     "\\bsqlcmd" + SAME_COMMAND + "-P *" + VALUE,
                     "\\b(?:mysql|mariadb)(?:admin|dump|-admin|-dump)?" + SAME_COMMAND + "-p" + VALUE,
@@ -101,29 +93,6 @@ public final class SecretPlaces {
 
     /** A broker's login module lists each user's password under the name of that user. */
     private static final Pattern JAAS_USER = Pattern.compile("\\buser_[\\w.-]+ *= *" + VALUE);
-
-    private static final Pattern SEVERAL_SETTINGS = Pattern.compile("[\\w.-]++=\\S*+(?:\\s++[\\w.-]++=\\S*+)++");
-    private static final Pattern JAAS_SETTING = Pattern.compile("(?s)[\\w.=-]*jaas\\.config=(.+)");
-    private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]+");
-    private static final Pattern VALID_JAAS = Pattern.compile("(?:\\s*+" + JAAS_WORD + "\\s++[A-Za-z]++(?:\\s++"
-            + JAAS_WORD + "\\s*+=\\s*+(?:" + QUOTED + "|[A-Za-z_$][\\w$.-]*+))*+\\s*+;)++\\s*+");
-
-    /** Inside a single argument, a password may contain quotes and spaces. */
-    private static final List<Pattern> PLACES_IN_ARGUMENT = Stream.of(
-                    "(?s)^[^\\s'\"]*?://[^\\s/:@]*:((?!\\d+(?:[/,?\\s]|$)).+)@",
-                    "(?s)^(?:[\\w.-]+=)?[\\w.-]+:((?!//|\\d+,).+)@[\\w.-]+:\\d+$",
-                    "(?s)^[^\\s'\"]*?://[^\\s'\"]*?[?&][\\w.-]*?" + SETTING + "=([^&]+)")
-            .map(Pattern::compile)
-            .toList();
-
-    /** Each place has one of these before it, or an @ after it. The patterns are too slow for a whole log. */
-    private static final List<String> PLACE_HINTS =
-            List.of(("pass pw secret token credential key auth bearer sig webhook"
-                            + " cookie identified user_ -h curl wget sqlcmd mysql mariadb -cli mongo cqlsh")
-                    .split(" "));
-
-    /** This stands for a value in a test of its place, and occurs in no real text. */
-    private static final String PROBE = "q0probe0q";
 
     /** A whole word or a whole value. An image's tag and the parts of a path or a class name don't count. */
     private static final Pattern LONG_WORD =
@@ -144,17 +113,21 @@ public final class SecretPlaces {
     private static final Pattern NOT_A_SECRET = Pattern.compile(
             "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
-    /** These match the text before a value. An unknown header or key may just as well contain a topic's name. */
-    private static final Pattern MAYBE_SECRET = Pattern.compile("(?i:key)\\W*$|(?<!\\S)" + HEADER_OPTION + "\\b");
+    /** Matches the text before a value if it plainly says that the value is a secret. */
+    private static final Pattern PLAIN_NAME = Pattern.compile(
+            "(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+                + "|credentials?|bearer|masterauth|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
-    private static final Pattern UNSURE_NAME = Pattern.compile("(?i)(?:key|(?:secret|token|credentials?|bearer|auth"
-            + "|signature|webhook)[_.-][\\w.-]*+(?<!secret|token|password))\\W*$");
+    /** Any other name with these words, and any other header, may just as well precede a topic's name. */
+    private static final Pattern VAGUE_NAME = Pattern.compile("(?i:key|auth|sig|webhook|secret|token|credential|bearer)"
+            + "[\\w.-]*+\\W*$|(?<!\\S)" + HEADER_OPTION + "\\b");
 
-    private static final Pattern SURELY_SECRET = Pattern.compile(NAME + "|" + LOGIN_HEADER);
-    private static final Pattern PLAIN_WORDS =
-            Pattern.compile("(?=.{0,24}$)[A-Za-z][a-z]*+(?:[-_./ ][A-Za-z][a-z]*+)*+");
+    /** Matches a server without credentials or a path, or the placeholder of a dependency. */
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?:\\w+://)?(?:localhost|(?:\\d+\\.){3}\\d+|[\\w.-]+:\\d{2,5}|\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?)/?");
 
-    private static final Pattern SECRET_VARIABLE = Pattern.compile("(?!PWD$).*(?:" + NAME + "|" + LOGIN_HEADER + ")");
+    private static final Pattern SECRET_VARIABLE =
+            Pattern.compile("(?!PWD$).*(?:" + SETTING + "|" + LOGIN_HEADER + ")");
     private static final Pattern SECRET_OPTION =
             Pattern.compile("(?!--no-)--?[\\w.-]*(?:" + SETTING + "|" + LOGIN_HEADER + ")");
     private static final Pattern SECRET_ASSIGNMENT =
@@ -166,31 +139,11 @@ public final class SecretPlaces {
 
     private static final Pattern SECRET_HTTP_HEADER =
             Pattern.compile(NOT_A_HARMLESS_HEADER + "([A-Za-z][\\w-]*: *+)(?!//|\\d+$)(.+)");
-    private static final Pattern BEFORE_SHELL_LINE = Pattern.compile("-[a-z]*c|--[\\w-]*command|--setup|--companion");
 
-    private final Listener listener;
+    private final Consumer<Found> listener;
 
-    SecretPlaces(Listener listener) {
+    SecretPlaces(Consumer<Found> listener) {
         this.listener = listener;
-    }
-
-    /** Returns true if a value between these two texts is a secret. They may have further quotes for a shell. */
-    static boolean isPlaceBetween(String before, String after) {
-        String lowerCase = before.toLowerCase(Locale.ROOT);
-        if (!after.startsWith("@") && PLACE_HINTS.stream().noneMatch(lowerCase::contains)) {
-            return false;
-        }
-
-        // The start of a long JAAS setting may be out of sight.
-        String text = (before.contains("user_") ? "LoginModule " : "") + before + PROBE + after;
-        String unquoted = text.replaceAll("['\"\\\\]", "");
-        return isProbeSecretIn(text) || (!unquoted.equals(text) && isProbeSecretIn(unquoted));
-    }
-
-    private static boolean isProbeSecretIn(String text) {
-        List<String> found = new ArrayList<>();
-        new SecretPlaces((value, certainty) -> found.add(value)).maskText(text);
-        return found.stream().anyMatch(value -> value.contains(PROBE));
     }
 
     /** Matches a quoted header, whose value lasts until the closing quote. */
@@ -198,77 +151,35 @@ public final class SecretPlaces {
         return before + "(?:'" + start + "([^'\\n]+)'|\\\\?\"" + start + "([^\\n]+?)\\\\?\"(?![^\\s;|&)<>]))";
     }
 
-    static boolean isSecretVariable(String name) {
-        return SECRET_VARIABLE.matcher(name).matches();
-    }
-
-    /** Masking such a value everywhere would garble the commands and the logs. */
-    static boolean isPlainWords(String value) {
-        return PLAIN_WORDS.matcher(value).matches();
-    }
-
-    private void report(String before, String value) {
-        boolean isGuess = MAYBE_SECRET.matcher(before).find()
-                && !SURELY_SECRET.matcher(before).find();
-        listener.onSecret(value, isGuess ? Certainty.GUESS : certaintyAfter(before));
-    }
-
-    static Certainty certaintyAfter(String name) {
-        return UNSURE_NAME.matcher(name).find() ? Certainty.LIKELY : Certainty.CERTAIN;
-    }
-
-    List<String> maskArguments(List<String> arguments) {
-        List<String> masked = new ArrayList<>();
-        String previous = "";
-        for (String argument : arguments) {
-            boolean isWholeCommand = previous.equals("--") && masked.size() == arguments.size() - 1;
-            boolean isShellLine =
-                    isWholeCommand || BEFORE_SHELL_LINE.matcher(previous).matches();
-            masked.add(isShellLine ? maskShellLine(argument) : maskArgument(previous, argument));
-            previous = argument;
+    void searchVariable(String name, String value) {
+        if (SECRET_VARIABLE.matcher(name).matches()) {
+            report(name + "=", value, certaintyAfter(name));
         }
-        return masked;
     }
 
-    /** The listener also gets each secret as the program receives it, which may join several quoted parts. */
-    private String maskShellLine(String line) {
-        List<String> words = ShellWords.split(line);
-        if (!words.equals(List.of(line))) {
-            maskArguments(words);
-        }
-        return maskText(line);
+    private static Certainty certaintyAfter(String name) {
+        return VAGUE_NAME.matcher(name).find() && !PLAIN_NAME.matcher(name).find()
+                ? Certainty.GUESS
+                : Certainty.CERTAIN;
     }
 
-    /** Kafka's error about a malformed value can quote any word of it, so all unusual words count as secrets. */
-    private void reportIfMalformedJaas(String argument) {
-        Matcher setting = JAAS_SETTING.matcher(argument);
-        if (setting.matches() && !VALID_JAAS.matcher(setting.group(1)).matches()) {
-            listener.onSecret(setting.group(1), Certainty.CERTAIN);
-            JAAS_WORD
-                    .matcher(setting.group(1))
-                    .results()
-                    .map(MatchResult::group)
-                    .filter(word -> !isPlainWords(word) && !word.endsWith("LoginModule"))
-                    .forEach(word -> listener.onSecret(word, Certainty.CERTAIN));
+    /** Returns false if the value is harmless despite its place. */
+    private boolean report(String lead, String value, Certainty certainty) {
+        if (NOT_A_SECRET.matcher(value).matches()
+                || (certainty == Certainty.GUESS && ADDRESS.matcher(value).matches())) {
+            return false;
         }
+
+        listener.accept(new Found(lead, value, certainty));
+        return true;
     }
 
     /** Without a shell, a secret lasts until the end of its argument. */
-    private String maskArgument(String previous, String argument) {
-        reportIfMalformedJaas(argument);
-        if (SEVERAL_SETTINGS.matcher(argument).matches()) {
-            maskArguments(List.of(argument.split("\\s+")));
-        }
-
-        String partlyMasked = argument;
-        for (Pattern place : PLACES_IN_ARGUMENT) {
-            partlyMasked = mask(partlyMasked, place);
-        }
-        partlyMasked = maskText(partlyMasked);
-
-        if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-") && !argument.matches(PLACEHOLDERS)) {
-            report(previous, argument);
-            return MASK;
+    void searchArgument(String previous, String argument) {
+        maskText(argument);
+        if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-")) {
+            report(previous + " ", argument, certaintyAfter(previous));
+            return;
         }
 
         Pattern named = SECRET_ASSIGNMENT;
@@ -279,15 +190,13 @@ public final class SecretPlaces {
         }
 
         Matcher parts = named.matcher(argument);
-        if (!parts.matches() || NOT_A_SECRET.matcher(parts.group(2)).matches()) {
-            return partlyMasked;
+        if (parts.matches()) {
+            // The scheme of a header is already known not to be secret.
+            boolean hasScheme = parts.group(1).matches("(?i).*authorization: *");
+            String value = hasScheme ? parts.group(2).replaceFirst("^" + SCHEME, "") : parts.group(2);
+            String lead = argument.substring(0, argument.length() - value.length());
+            report(lead, value, certaintyAfter((named == SECRET_HTTP_HEADER ? "-H " : "") + parts.group(1)));
         }
-
-        // The scheme of a header is already known not to be secret.
-        String value = parts.group(2);
-        boolean hasScheme = parts.group(1).matches("(?i).*authorization: *");
-        report(previous + " " + parts.group(1), hasScheme ? value.replaceFirst("^" + SCHEME, "") : value);
-        return parts.group(1) + MASK;
     }
 
     String maskText(String text) {
@@ -308,22 +217,22 @@ public final class SecretPlaces {
                     .findFirst()
                     .orElseThrow();
             String value = match.group(group);
-            if (NOT_A_SECRET.matcher(value).matches() || (place == LONG_WORD && !looksRandom(value))) {
+            if (place == LONG_WORD && !looksRandom(value)) {
                 continue;
             }
 
             boolean isReference = REFERENCE.matcher(value).matches();
             boolean isSingleQuoted = text.startsWith("'", match.start(group) - 1);
+            Certainty certainty = certaintyAfter(text.substring(match.start(), match.start(group)));
             if (place == LONG_WORD) {
-                listener.onSecret(value, Certainty.GUESS);
+                certainty = Certainty.GUESS;
             } else if (isReference && isSingleQuoted) {
-                listener.onSecret(value, Certainty.LITERAL);
-            } else {
-                report(text.substring(match.start(), match.start(group)), value);
+                certainty = Certainty.LITERAL;
             }
 
-            if (!isReference || isSingleQuoted) {
-                result.append(text, copiedUpTo, match.start(group)).append(MASK);
+            boolean isSecret = report(SecretValue.leadOf(text, match.start(group)), value, certainty);
+            if (isSecret && (!isReference || isSingleQuoted)) {
+                result.append(text, copiedUpTo, match.start(group)).append(Secrets.MASK);
                 copiedUpTo = match.end(group);
             }
         }

@@ -3,30 +3,46 @@ package scripts.lib.core.cli;
 import static java.nio.charset.StandardCharsets.*;
 
 import java.util.*;
+import java.util.concurrent.*;
 import java.util.regex.*;
 
 /** Finds one secret in a text, even if a shell, JSON, XML or a URL has escaped some of its characters. */
 public final class SecretValue {
-    /** Says in which texts a value is masked. The constants are ordered from the narrowest to the widest. */
+    /** Says in which texts a value is masked. Each constant includes the ones before it. */
     public enum Reach {
-        /** Only after a name such as "password=", because the value is common in other text. */
+        /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
         IN_PLACE,
-        /** Also anywhere in the output of the user's programs. */
-        IN_PROGRAM_OUTPUT,
+        /** A value such as "order-service" may well be the name of a topic that a message mentions. */
+        IN_FOREIGN_TEXT,
+        /** An unusual value is masked in messages too, but a table may have a topic with that name. */
+        IN_OWN_TEXT,
+        /** The value has a character that names don't have. */
         EVERYWHERE
     }
 
-    /** Test servers have passwords such as "postgres" or "test", which are also the names of users and files. */
-    private static final Pattern WELL_KNOWN = Pattern.compile("(?i)postgres|mysql|mariadb|redis|kafka|test|root|admin"
-            + "|guest|user|pass|password|secret|example|broker|client|producer|consumer|localhost");
+    /** Test servers have such passwords, but these are also users, settings, counts and addresses. */
+    private static final Pattern COMMON =
+            Pattern.compile("(?is).{0,3}|\\d{1,7}|(\\d+\\.){3}\\d+(:\\d+)?|true|false|none"
+                + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password|secret|example|broker"
+                + "|client|producer|consumer|localhost");
 
-    /** Such a value is also a setting, a count or a record's ID. */
-    private static final Pattern COMMON = Pattern.compile("(?is).{0,3}|true|false|none|null|\\d{1,8}");
+    /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
+    private static final Pattern ORDINARY = Pattern.compile(
+            "(?!(?=.*\\p{Lu})(?=.*\\p{Ll}).*\\d)(?:(?:\\p{Ll}{0,15}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+\\d{0,4}+"
+                    + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,12}+|\\p{Alnum}{1,4}+)(?:[-_./:, ]++|$))++");
 
-    private static final Pattern ORDINARY_WORD = Pattern.compile("[A-Za-z][a-z]{0,9}|[A-Z]{1,10}");
+    private static final int MIN_TOKEN_LENGTH = 6;
+
+    /** These leads mark a secret, even if the user has given it under another name. */
+    private static final Pattern GENERAL_LEAD = Pattern.compile("(pass(word|wd)?|pwd|secret|token)[=:]$");
+
+    private static final int MAX_LEAD_CHARS = 60;
 
     /** A letter before a word doesn't belong to it if it ends a color, an escape or a short option. */
-    static final String WORD_START = "(?:(?<![A-Za-z])|(?<=[\\d\\[]m|\\\\[nrt]|%\\p{XDigit}{2}|-[A-Za-z]))";
+    private static final Pattern NAME_BEFORE = Pattern.compile(
+            "(?<=\\p{Alnum}[._/-]?)(?<![\\[;]\\d{0,3}m|\\\\[nrt]|\\\\u\\w{4}|%\\p{XDigit}{2}|(?<!\\w)-[A-Za-z])");
+
+    private static final Pattern NAME_AFTER = Pattern.compile("[._/-]?\\p{Alnum}|:\\d");
 
     /** Each level of quoting adds some of these characters, so their number isn't compared. */
     private static final String QUOTING = "(?:['\"\\\\]|&(?:quot|apos|#39|#x27|#34);|%2[27]|%5C|u002[27])";
@@ -38,55 +54,140 @@ public final class SecretValue {
     /** The pattern for a longer value could overflow the stack, so such a value is only found as it is. */
     private static final int MAX_ESCAPED_LENGTH = 500;
 
-    /** A shorter value that ends with a digit may be the start of a record's ID, as "order-1" is of "order-12". */
-    private static final int MAX_ID_LENGTH = 12;
-
-    final String text;
-    final Reach reach;
+    private final String text;
+    private final Pattern pattern;
 
     /** No escaping changes this part of the value, so a text without it needs no search. */
     private final String anchor;
 
-    private final Pattern pattern;
+    /** Masking the value any further could damage other text. */
+    private final Reach safeReach;
 
-    /** The reach is narrowed further if masking the value would damage other text. */
-    SecretValue(String value, Reach widestReach) {
-        String unquoted = OUTER_QUOTING.matcher(value).replaceAll("");
-        text = unquoted.isEmpty() ? value : unquoted;
-        reach = Collections.min(List.of(widestReach, reachOf(text)));
+    private final Set<String> leads = new CopyOnWriteArraySet<>();
+    private volatile Reach reach = Reach.IN_PLACE;
+
+    SecretValue(String text) {
+        this.text = text;
+        pattern = Pattern.compile(toRegex(text));
+        safeReach = safeReachOf(text);
         anchor = Arrays.stream(text.split("\\P{Alnum}+"))
                 .max(Comparator.comparing(String::length))
                 .orElse("");
-
-        pattern = Pattern.compile(withBoundaries(toRegex(text)));
     }
 
-    private String withBoundaries(String regex) {
-        if (isOrdinaryWord()) {
-            return WORD_START + regex + "(?![A-Za-z])";
-        }
-
-        boolean mayStartId = text.length() <= MAX_ID_LENGTH && text.matches("(?s).*\\d");
-        return (text.matches("\\d+") ? "(?<!\\d)" : "") + regex + (mayStartId ? "(?!\\d)" : "");
-    }
-
-    private static Reach reachOf(String value) {
-        if (COMMON.matcher(value).matches() || WELL_KNOWN.matcher(value).matches()) {
+    private static Reach safeReachOf(String value) {
+        if (COMMON.matcher(value).matches()) {
             return Reach.IN_PLACE;
+        } else if (ORDINARY.matcher(value).matches()) {
+            return Reach.IN_FOREIGN_TEXT;
         }
-        return ORDINARY_WORD.matcher(value).matches() ? Reach.IN_PROGRAM_OUTPUT : Reach.EVERYWHERE;
+        return value.matches("[\\w.-]++") ? Reach.IN_OWN_TEXT : Reach.EVERYWHERE;
     }
 
-    boolean isOrdinaryWord() {
-        return ORDINARY_WORD.matcher(text).matches();
+    /** Returns true if the value is too unusual to occur in other text by chance. */
+    static boolean isToken(String value) {
+        return value.length() >= MIN_TOKEN_LENGTH && !ORDINARY.matcher(value).matches();
+    }
+
+    static String withoutQuotes(String value) {
+        return OUTER_QUOTING.matcher(value).replaceAll("");
+    }
+
+    synchronized void addPlace(String before, Reach widest) {
+        reach = Collections.max(List.of(reach, Collections.min(List.of(widest, safeReach))));
+        String lead = leadOf(before, before.length());
+        if (!lead.isBlank()) {
+            leads.add(lead);
+        }
+    }
+
+    void addPlacesIn(String command, Set<String> visibleNames) {
+        pattern.matcher(command)
+                .results()
+                .filter(match -> isWithinReach(command, match, Reach.IN_FOREIGN_TEXT, visibleNames))
+                .forEach(match -> addPlace(leadOf(command, match.start()), reach));
     }
 
     boolean mayBeIn(String other) {
         return other.contains(anchor);
     }
 
-    Matcher matcher(String other) {
-        return pattern.matcher(other);
+    String hideIn(String context, String other, Reach needed, Set<String> visibleNames) {
+        String whole = context.isEmpty() ? other : context + other;
+        StringBuilder hidden = new StringBuilder();
+        int copiedUpTo = context.length();
+        Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
+        while (match.find()) {
+            if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
+                hidden.append(whole, copiedUpTo, match.start()).append(Secrets.MASK);
+                copiedUpTo = match.end();
+            }
+        }
+        return hidden.isEmpty() ? other : hidden + whole.substring(copiedUpTo);
+    }
+
+    private boolean isInPlace(String whole, MatchResult match) {
+        String lead = leadOf(whole, match.start());
+        if (whole.startsWith("@", match.end()) && (lead.endsWith(":") || lead.endsWith("/") && !lead.endsWith("//"))) {
+            return true;
+        }
+
+        boolean isLed = (lead.endsWith("=") || lead.endsWith(":"))
+                && GENERAL_LEAD.matcher(lead).find();
+        for (String known : leads) {
+            isLed |= lead.endsWith(known);
+        }
+        return isLed && (isUnusual() || !isAt(NAME_AFTER, whole, match.end()));
+    }
+
+    /** A part of a longer name isn't the secret. However, a program may attach a token to anything. */
+    private boolean isWithinReach(String whole, MatchResult match, Reach needed, Set<String> visibleNames) {
+        if (reach.compareTo(needed) < 0) {
+            return false;
+        }
+
+        boolean mayBeAttached = reach == Reach.EVERYWHERE || (isUnusual() && needed == Reach.IN_FOREIGN_TEXT);
+        if (!mayBeAttached && (isAt(NAME_BEFORE, whole, match.start()) || isAt(NAME_AFTER, whole, match.end()))) {
+            return false;
+        }
+        return visibleNames.stream()
+                .noneMatch(name -> name.contains(text) && whole.startsWith(name, match.start() - name.indexOf(text)));
+    }
+
+    private boolean isUnusual() {
+        return safeReach.compareTo(Reach.IN_OWN_TEXT) >= 0;
+    }
+
+    private static boolean isAt(Pattern boundary, String whole, int position) {
+        return boundary.matcher(whole)
+                .region(position, whole.length())
+                .useTransparentBounds(true)
+                .lookingAt();
+    }
+
+    /** Returns the word and the punctuation before a position, such as "password=" or "-a ", without any quotes. */
+    static String leadOf(String whole, int position) {
+        int limit = Math.max(0, position - MAX_LEAD_CHARS);
+        int wordEnd = position;
+        String punctuation = "";
+        while (wordEnd > limit && !Character.isLetterOrDigit(whole.charAt(wordEnd - 1))) {
+            char character = whole.charAt(--wordEnd);
+            if (Character.isWhitespace(character)) {
+                punctuation = punctuation.isEmpty() ? " " : punctuation;
+            } else if ("'\"\\,".indexOf(character) < 0) {
+                punctuation = character + punctuation.strip();
+            }
+        }
+
+        int wordStart = wordEnd;
+        while (wordStart > limit && isInWord(whole.charAt(wordStart - 1))) {
+            wordStart--;
+        }
+        return whole.substring(wordStart, wordEnd).toLowerCase(Locale.ROOT).concat(punctuation);
+    }
+
+    private static boolean isInWord(char character) {
+        return Character.isLetterOrDigit(character) || "._-".indexOf(character) >= 0;
     }
 
     private static String toRegex(String value) {

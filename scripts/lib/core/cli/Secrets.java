@@ -6,123 +6,103 @@ import static java.nio.charset.StandardCharsets.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.nio.file.*;
+import java.net.URLDecoder;
 import java.util.*;
+import java.util.concurrent.*;
 import java.util.regex.*;
 
 /**
- * The passwords and tokens of one command. They are collected when the options, files and environment are read, and
- * masked where text leaves the program, because people upload logs and reports. This class is thread-safe.
+ * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always masked
+ * in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This class is
+ * thread-safe.
  */
 public final class Secrets {
-    public static final String MASK = SecretPlaces.MASK;
+    public static final String MASK = "***";
+
+    /** Matches a topic, a group, an ID, a path or an address. */
+    static final Pattern NAME = Pattern.compile("[\\w./-]++(:\\d++)?");
 
     /** Matches a string, and the colon that makes it a field's name. */
     private static final Pattern JSON_STRING = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")(\\s*+:)?");
 
-    /** Readers identify an event, a verdict or a record by these fields. */
-    private static final Set<String> IDENTIFYING_FIELDS =
-            Set.of("ts", "at", "source", "type", "verdict", "topic", "group", "id", "key");
+    /** Unlike a topic's name, these fields may contain any character. */
+    private static final Set<String> IDENTIFYING_FIELDS = Set.of("group", "producer", "id", "key");
 
-    /** This much text around a value is enough to tell whether it stands in the place of a secret. */
-    private static final int CONTEXT_BEFORE_CHARS = 350;
+    private static final Pattern NOT_A_SECRET = Pattern.compile("[\\s*'\"]*|-----.*-----|\\{env\\.\\w+}");
+    private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
-    private static final int CONTEXT_AFTER_CHARS = 8;
+    /** The longest values come first, so that a secret which contains another one is masked whole. */
+    private final Map<String, SecretValue> values = new ConcurrentSkipListMap<>(
+            Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-    private static final Pattern NAME_CONTINUATION = Pattern.compile("[.-]?\\w");
+    /** The user has typed these names, so they stay visible even if they contain a password. */
+    final Set<String> typedNames = ConcurrentHashMap.newKeySet();
 
-    private static final int MAX_QUOTED_CHARS = 2_000;
-
-    private final SecretCollector collector = new SecretCollector();
-    private final Set<List<String>> seenArguments = new HashSet<>();
-    private volatile List<SecretValue> values = List.of();
-
-    /** Collects the secrets in a command line, and in the environment that its programs inherit. */
-    public static Secrets in(List<String> arguments, Map<String, String> environment) {
-        Secrets secrets = new Secrets();
-        secrets.addArguments(arguments);
-        secrets.addEnvironment(environment);
-        return secrets;
+    /** The lead is the text before the secret, such as "password=". */
+    void add(String lead, String secret) {
+        add(lead, secret, SecretValue.Reach.EVERYWHERE);
     }
 
-    public synchronized void addArguments(List<String> arguments) {
-        if (seenArguments.add(List.copyOf(arguments))) {
-            collector.addArguments(arguments);
-            values = collector.values();
+    /** A log is masked line by line, a program may decode a URL, and a parser's error may quote only a fragment. */
+    void add(String lead, String secret, SecretValue.Reach widest) {
+        List<String> forms = new ArrayList<>(List.of(secret.split("\\R|(\\\\r)?\\\\n")));
+        forms.add(secret);
+        if (!INVALID_ESCAPE.matcher(secret).find()) {
+            forms.add(URLDecoder.decode(secret.replace("+", "%2B"), UTF_8));
+            forms.add(URLDecoder.decode(secret, UTF_8));
+        }
+
+        forms.forEach(form -> put(lead, form, widest));
+        if (widest == SecretValue.Reach.EVERYWHERE) {
+            List.of(secret.split("[,;&|<>'\"#?]")).forEach(fragment -> addPart(lead, fragment));
         }
     }
 
-    void addProperties(Properties properties) {
-        addArguments(properties.entrySet().stream()
-                .map(property -> property.getKey() + "=" + property.getValue())
-                .toList());
+    /** Adds a part of a secret. An ordinary word is masked only after the lead. */
+    void addPart(String lead, String part) {
+        put(lead, part, SecretValue.isToken(part) ? SecretValue.Reach.EVERYWHERE : SecretValue.Reach.IN_PLACE);
     }
 
-    /** Only a command that runs the user's programs needs this, because nothing else prints the environment. */
-    public synchronized void addEnvironment(Map<String, String> environment) {
-        collector.addEnvironment(environment);
-        values = collector.values();
+    private void put(String lead, String form, SecretValue.Reach widest) {
+        String text = SecretValue.withoutQuotes(form);
+        if (!NOT_A_SECRET.matcher(text).matches()) {
+            values.computeIfAbsent(text, SecretValue::new).addPlace(lead, widest);
+        }
     }
 
-    /** Keeps names such as topics and paths visible, even if one of them looks like a secret. */
-    synchronized void keepVisible(Collection<String> names) {
-        collector.addNames(names);
-        values = collector.values();
+    /** Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret. */
+    void addPlacesIn(String command) {
+        values.values().forEach(value -> value.addPlacesIn(command, typedNames));
     }
 
-    /** Masks whatever stands in the place of a secret, even if it wasn't collected. */
-    public static String mask(String line) {
-        return new SecretPlaces((secret, certainty) -> {}).maskText(line);
+    boolean hasValues() {
+        return !values.isEmpty();
     }
 
-    /** Masks the secrets in the arguments of a command that doesn't go through a shell. */
-    public static List<String> mask(List<String> arguments) {
-        return new SecretPlaces((secret, certainty) -> {}).maskArguments(arguments);
-    }
-
-    /** Returns a shell command without its secrets, so that it can be compared with a stored one. */
-    public static String maskCommand(String line) {
-        return mask(in(List.of("--", line), Map.of()).hideInOwnText(line));
-    }
-
-    /** Masks the collected secrets in the output of a user's program. */
+    /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
     public String hide(String text) {
-        return hideFrom(SecretValue.Reach.IN_PROGRAM_OUTPUT, text);
+        return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
     }
 
-    /** Like {@link #hide}, but also masks a secret that the program has read from elsewhere and logs by its name. */
-    public String hideInQuotedLine(String line) {
-        String hidden = hide(line);
-        return mask(hidden.substring(0, Math.min(hidden.length(), MAX_QUOTED_CHARS)));
-    }
-
-    /** Masks the collected secrets in a message or a report. A password may be one of its own words. */
+    /** Masks a message or a report. */
     public String hideInOwnText(String text) {
-        return hideFrom(SecretValue.Reach.EVERYWHERE, text);
+        return hide("", text, SecretValue.Reach.IN_OWN_TEXT, typedNames);
     }
 
-    private String hideFrom(SecretValue.Reach neededReach, String text) {
+    /** Masks a result that a program may read, such as a table. No name in it changes. */
+    public String hideInData(String text) {
+        return hide("", text, SecretValue.Reach.EVERYWHERE, typedNames);
+    }
+
+    /** Masks the secrets that have the needed reach or are in their places. The context precedes the text. */
+    String hide(String context, String text, SecretValue.Reach needed, Set<String> visibleNames) {
         String hidden = text;
-        for (SecretValue value : values) {
+        for (SecretValue value : values.values()) {
             if (value.mayBeIn(hidden)) {
-                String searched = hidden;
-                boolean isAlwaysMasked = value.reach.compareTo(neededReach) >= 0;
-                hidden = value.matcher(searched)
-                        .replaceAll(match -> isAlwaysMasked || isInSecretPlace(searched, match) ? MASK : "$0");
+                hidden = value.hideIn(context, hidden, needed, visibleNames);
             }
         }
         return hidden;
-    }
-
-    private static boolean isInSecretPlace(String text, MatchResult match) {
-        int lineStart = text.lastIndexOf('\n', match.start()) + 1;
-        String before = text.substring(Math.max(lineStart, match.start() - CONTEXT_BEFORE_CHARS), match.start());
-        String after = text.substring(match.end(), Math.min(text.length(), match.end() + CONTEXT_AFTER_CHARS));
-
-        // A value that is only a part of a longer name, such as a class name, isn't the password.
-        boolean isInsideName =
-                before.endsWith(".") || NAME_CONTINUATION.matcher(after).lookingAt();
-        return !isInsideName && SecretPlaces.isPlaceBetween(before, after);
     }
 
     /** Masks the text inside the strings of a JSON document, and leaves its structure and its numbers alone. */
@@ -139,16 +119,17 @@ public final class Secrets {
             if (string.group(2) != null) {
                 field = literal.substring(1, literal.length() - 1);
             } else if (!IDENTIFYING_FIELDS.contains(field) && mayBeIn(literal)) {
-                string.appendReplacement(hidden, Matcher.quoteReplacement(hideInJsonString(literal)));
+                string.appendReplacement(hidden, Matcher.quoteReplacement(hideInField(field, literal)));
             }
         }
         return string.appendTail(hidden).toString();
     }
 
-    private String hideInJsonString(String literal) {
+    private String hideInField(String field, String literal) {
         try {
             String text = (String) JSON.std.anyFrom(literal);
-            String hidden = hideInOwnText(text);
+            var needed = NAME.matcher(text).matches() ? SecretValue.Reach.EVERYWHERE : SecretValue.Reach.IN_OWN_TEXT;
+            String hidden = hide(field + "=", text, needed, typedNames);
             return hidden.equals(text) ? literal : ControlCharacters.escape(JSON.std.asString(hidden));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -156,67 +137,6 @@ public final class Secrets {
     }
 
     private boolean mayBeIn(String text) {
-        for (SecretValue value : values) {
-            if (value.mayBeIn(text)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Masks the arguments of a command that the user may repeat. An ordinary word isn't masked inside a path,
-     * because the mask would break the command.
-     */
-    public List<String> hide(List<String> arguments) {
-        List<String> hidden = new ArrayList<>();
-        for (String argument : mask(arguments.stream().map(this::hideInOwnText).toList())) {
-            boolean isInSecretPlace =
-                    !mask(String.join(" ", hidden) + " " + argument).endsWith(argument);
-            String text = argument;
-            for (SecretValue value : values) {
-                if (isInSecretPlace || (value.reach != SecretValue.Reach.IN_PLACE && !value.isOrdinaryWord())) {
-                    text = value.matcher(text).replaceAll(MASK);
-                } else if (value.reach != SecretValue.Reach.IN_PLACE) {
-                    String outsidePaths = "(?:" + value.text + "(?=@)|(?<!/)" + value.text + "(?![\\w./-]))";
-                    text = text.replaceAll(SecretValue.WORD_START + outsidePaths, MASK);
-                }
-            }
-            hidden.add(text);
-        }
-        return hidden;
-    }
-
-    /** Rewrites a file that contains a collected secret. All other bytes stay as they are. */
-    public void hideIn(Path file) throws IOException {
-        if (values.isEmpty() || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-
-        Path copy = Files.createTempFile(file.toAbsolutePath().getParent(), "masking", ".tmp");
-        try {
-            if (copyHidden(file, copy)) {
-                try (OutputStream original = Files.newOutputStream(file)) {
-                    Files.copy(copy, original);
-                }
-            }
-        } finally {
-            Files.delete(copy);
-        }
-    }
-
-    /** Returns true if the copy differs. Latin-1 maps each byte to one character and back. */
-    private boolean copyHidden(Path source, Path target) throws IOException {
-        boolean differs = false;
-        try (Scanner lines = new Scanner(source, ISO_8859_1).useDelimiter("(?<=\n)");
-                Writer out = Files.newBufferedWriter(target, ISO_8859_1)) {
-            while (lines.hasNext()) {
-                String line = lines.next();
-                String hidden = hide(line);
-                differs |= !hidden.equals(line);
-                out.write(hidden);
-            }
-        }
-        return differs;
+        return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 
 /** The file to which a program prints. No text from it is escaped. */
@@ -55,7 +56,7 @@ public record LogFile(Path path, Secrets secrets) {
 
     /** Masks and shortens a line of this file. */
     public String toShown(String line) {
-        String masked = secrets.hideInQuotedLine(line.strip()).replace("\t", "    ");
+        String masked = ProgramSecrets.hideInQuotedLine(secrets, line.strip()).replace("\t", "    ");
         return masked.length() <= MAX_SHOWN_LENGTH ? masked : masked.substring(0, MAX_SHOWN_LENGTH) + "...";
     }
 

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.crashtest.app.Observation;
 import scripts.lib.crashtest.calls.ServerAddress;
@@ -91,7 +92,7 @@ public final class FoundOptions {
     }
 
     private String toLine(String... arguments) {
-        return secrets.hide(List.of(arguments)).stream()
+        return ProgramSecrets.hideInArguments(secrets, List.of(arguments)).stream()
                 .map(ArgumentFiles::quote)
                 .collect(Collectors.joining(" "));
     }
@@ -139,7 +140,7 @@ public final class FoundOptions {
         Stream.concat(seen.servers().stream(), values("--dependency"))
                 .forEach(text -> ServerAddress.findIn(text).forEach(server -> knownPorts.add(server.port())));
         Stream<String> unused = URL_HOSTS
-                .matcher(String.join(" ", secrets.hide(command)))
+                .matcher(String.join(" ", ProgramSecrets.hideInArguments(secrets, command)))
                 .results()
                 .flatMap(hosts -> ServerAddress.findIn(hosts.group()).stream())
                 .filter(server -> !knownPorts.contains(server.port()))

@@ -58,8 +58,10 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
             history.accept(setup.run().header());
             Cli.Common connection = cluster.common.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
+            common.logs.add(directories::programLogs);
             AppSession session = new AppSession(setup, connection, directories, history);
-            try (AutoCloseable application = session::close) {
+            try (AutoCloseable logs = common.logs::mask;
+                    AutoCloseable application = session::close) {
                 common.say("Starting the application ...");
                 Observation seen = new AppProbe(session).run(line -> common.say("%s", Cli.printable(line)));
                 var found = new FoundOptions(

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.os.OwnFiles;
@@ -34,8 +35,9 @@ record FailureFiles(
                 .findFirst()
                 .filter(period -> tryWrite(
                         FAILURE_FILE, scenario.repeating(period.faults().get(0).line(), preciseStep(period))))
-                .map(period ->
-                        RepeatCommand.of("crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE)))));
+                .map(period -> RepeatCommand.of(
+                        "crash-test",
+                        ProgramSecrets.hideInArguments(secrets, options.argumentsWith(folder.file(FAILURE_FILE)))));
     }
 
     private Optional<String> preciseStep(Period period) {

@@ -56,6 +56,7 @@ record ReferenceRuns(
             Cli.Common connection = cluster.common.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
 
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
+            common.logs.add(directories::programLogs);
             AppSession session = new AppSession(setup, connection, directories, history);
             LiveApp app = new LiveApp(session);
             try (AutoCloseable application = session::close) {

@@ -128,6 +128,7 @@ public abstract class RecordedRun implements Experiment {
             }
         }
 
+        common.logs.add(folder::programLogs);
         common.listener = journal::record;
         common.patience = KillNode.undoPatience(common.options.timeout);
         ClusterWatch watch = new ClusterWatch(cluster, watchedTopics, this::onSnapshot);
@@ -144,7 +145,7 @@ public abstract class RecordedRun implements Experiment {
             throw e;
         }
         if (options.handlesCtrlC) {
-            interrupts = new Interrupts(() -> common.say("%s", journal.text("ended.cleaning-up")), this::nameUndone);
+            interrupts = new Interrupts(this::onCtrlC, this::nameUndone);
         }
 
         Optional<Exception> stepFailure;
@@ -247,7 +248,12 @@ public abstract class RecordedRun implements Experiment {
         };
 
         new Thread(task, "experiment-end").start();
-        return isWritten.join();
+        try {
+            return isWritten.join();
+        } finally {
+            // A failed cleanup may not have reached the logs.
+            common.logs.mask();
+        }
     }
 
     private void cleanUpAndWrite(RunVerdict.End end, int code) throws Exception {
@@ -255,7 +261,6 @@ public abstract class RecordedRun implements Experiment {
             workload.abort();
         }
         rig.watch().stop();
-        hideSecretsInLogs();
         report = newReport();
 
         // The resources are closed from the last to the first, and a failure in one doesn't prevent the others.
@@ -263,6 +268,7 @@ public abstract class RecordedRun implements Experiment {
                 AutoCloseable summary = report.delayTerminalSummary();
                 AutoCloseable locks = this::release;
                 AutoCloseable page = report::writePage;
+                AutoCloseable logs = common.logs::mask;
                 AutoCloseable tasks = background::shutdownNow;
                 AutoCloseable events = journal;
                 AutoCloseable nodes = () -> leaveCluster(code)) {
@@ -270,11 +276,6 @@ public abstract class RecordedRun implements Experiment {
             writeJUnit(end.text());
         }
         afterCleanup();
-    }
-
-    /** The checks need the programs' original output, so the logs are masked only at the end. */
-    private void hideSecretsInLogs() {
-        CapturedLogs.hideSecrets(folder.programLogs(), common);
     }
 
     private void writeJUnit(String lastLine) throws IOException {
@@ -305,10 +306,16 @@ public abstract class RecordedRun implements Experiment {
         }
     }
 
+    private void onCtrlC() {
+        common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_CTRL_C);
+        common.say("%s", journal.text("ended.cleaning-up"));
+    }
+
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
         LivePrograms.killAll();
-        hideSecretsInLogs();
+        common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_SECOND_CTRL_C);
+        common.logs.mask();
         if (report != null) {
             report.printDelayedSummary();
         }

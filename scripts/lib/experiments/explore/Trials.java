@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.os.OwnFiles;
@@ -68,7 +69,8 @@ public abstract class Trials {
     }
 
     final String replayCommand(Path scenarioFile) {
-        return RepeatCommand.of(common.spec.name(), common.secrets.hide(arguments(scenarioFile)));
+        return RepeatCommand.of(
+                common.spec.name(), ProgramSecrets.hideInArguments(common.secrets, arguments(scenarioFile)));
     }
 
     final String scenario(Schedule schedule) {

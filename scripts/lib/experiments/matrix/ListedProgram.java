@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.experiments.workload.ProgramCommand;
 
@@ -21,13 +21,18 @@ record ListedProgram(String name, String command) {
     public boolean equals(Object other) {
         return other instanceof ListedProgram program
                 && name.equals(program.name)
-                && Secrets.maskCommand(command).equals(Secrets.maskCommand(program.command));
+                && ProgramSecrets.mayBeSame(
+                        ProgramSecrets.maskCommand(command), ProgramSecrets.maskCommand(program.command));
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
     }
 
     /** The names of stored files contain this number. */
-    @Override
-    public int hashCode() {
-        return 31 * name.hashCode() + Secrets.maskCommand(command).hashCode();
+    int fileHash() {
+        return 31 * name.hashCode() + ProgramSecrets.maskCommand(command).hashCode();
     }
 
     /** Reads one {@code NAME: COMMAND} entry per line. Skips blank lines and lines that start with {@code #}. */

@@ -21,6 +21,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.CapturedLogs;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.Interrupts;
@@ -60,9 +61,6 @@ public final class MatrixCluster {
 
     /** Whether the nodes of a cluster of its own are started with links that can be cut. */
     public boolean hasLinks;
-
-    /** Runs once the user's programs have ended, even if a second Ctrl-C skips the rest of the cleanup. */
-    public Runnable afterPrograms = () -> {};
 
     ExperimentCluster cluster;
     Faults faults;
@@ -282,13 +280,15 @@ public final class MatrixCluster {
     }
 
     private void nameCleanup() {
+        common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_CTRL_C);
         common.say("Interrupted. Stopping this run and reverting its fault. Press Ctrl-C again to exit immediately.");
     }
 
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
         LivePrograms.killAll();
-        afterPrograms.run();
+        common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_SECOND_CTRL_C);
+        common.logs.mask();
         if (cluster != null && cluster.isUp()) {
             if (isOwn()) {
                 cluster.nameEnd();

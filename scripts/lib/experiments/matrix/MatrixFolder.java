@@ -6,7 +6,7 @@ import java.time.*;
 import java.util.*;
 import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 
 /**
  * A matrix's folder: its runs, a line each in matrix.jsonl (of consumers, consumers.jsonl), its table, and the
@@ -42,15 +42,16 @@ public final class MatrixFolder extends MatrixResults<MatrixRun> {
         Optional<String> before = Optional.ofNullable(run.program()).map(program -> comparable(program.command()));
         String clients = before.map(command -> "the command '" + Cli.printable(command) + "'")
                 .orElse("the built-in clients");
+        Optional<String> now = options.program().map(program -> comparable(program.line()));
         Cli.require(
-                before.equals(options.program().map(program -> comparable(program.line()))),
+                ProgramSecrets.mayBeSame(before.orElse(""), now.orElse("")),
                 "The runs in " + path + " used " + clients
                         + ". Test the same clients, or choose another directory with --out.");
     }
 
     /** A stored command lacks its secrets, unless an earlier release stored it. */
     private String comparable(String command) {
-        return Secrets.maskCommand(secrets.hideInOwnText(command));
+        return ProgramSecrets.maskCommand(secrets.hideInOwnText(command));
     }
 
     /** Returns where the user's own program prints to, in all runs. */

@@ -14,6 +14,7 @@ import java.util.stream.*;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventFields;
@@ -109,7 +110,8 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
         String masked = secrets.hideInOwnText(value);
         String before = stored.getProperty(key, masked);
         Cli.require(
-                before.equals(masked) || runsByKey.values().stream().noneMatch(Run::isFinished),
+                ProgramSecrets.mayBeSame(before, masked)
+                        || runsByKey.values().stream().noneMatch(Run::isFinished),
                 "The runs in " + path + " used " + (before.isEmpty() ? "no " + condition : condition + " " + before)
                         + ". Use the same again, or choose another directory with --out.");
 

@@ -59,7 +59,7 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
         String shortName = safeName.substring(0, Math.min(MAX_PROGRAM_NAME_LENGTH, safeName.length()));
 
         // The hash distinguishes programs whose names differ only in the characters that were removed.
-        int hash = plan.program().hashCode() & 0xffff;
+        int hash = plan.program().fileHash() & 0xffff;
         String fileName = String.format(
                 Locale.ROOT, "program-%s-%d-%s-%04x.log", plan.fault(), plan.runNumber(), shortName, hash);
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 
 /**
@@ -30,8 +31,8 @@ public final class ProgramMatrix {
         this.options = options;
         options.requirePossibleForPrograms();
         programs = ListedProgram.read(options.own.programListFile);
-        programs.forEach(program -> secrets.addArguments(List.of("--", program.command())));
-        secrets.addEnvironment(System.getenv());
+        programs.forEach(
+                program -> new ProgramSecrets(secrets).collect(List.of("--", program.command()), System.getenv()));
 
         for (String namePart : options.own.namesToRerun) {
             Cli.require(

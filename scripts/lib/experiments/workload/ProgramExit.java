@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 
 /**
@@ -17,8 +18,8 @@ public record ProgramExit(int code, Instant at, Path output) {
     public String lastLine(Secrets secrets) {
         try {
             String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
-            return secrets.hideInQuotedLine(
-                    text.substring(text.lastIndexOf('\n') + 1).strip());
+            return ProgramSecrets.hideInQuotedLine(
+                    secrets, text.substring(text.lastIndexOf('\n') + 1).strip());
         } catch (IOException e) {
             return "";
         }

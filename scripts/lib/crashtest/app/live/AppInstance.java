@@ -359,18 +359,14 @@ final class AppInstance implements Instance {
         return log.summarize(sizeAfterDump);
     }
 
-    /** Kills the instance for good, and closes its proxy. Returns true if secrets have been masked in its log. */
-    synchronized boolean close() throws IOException, InterruptedException {
-        long logSize;
+    /** Kills the instance for good, and closes its proxy. */
+    synchronized void close() throws IOException, InterruptedException {
         isClosed = true;
         try {
             program().ifPresent(Program::kill);
         } finally {
             process = null;
             proxy.close();
-            logSize = log.size();
-            context.setup.secrets().hideIn(log.path());
         }
-        return log.size() != logSize;
     }
 }

@@ -169,14 +169,13 @@ final class AppServices {
     void close() throws IOException, InterruptedException {
         try {
             for (Companion companion : companions) {
-                companion.close(setup.secrets());
+                companion.close();
             }
         } finally {
             companions.forEach(Companion::killForGood);
             setupProcesses.ifPresent(Program::kill);
             proxies.values().forEach(Dependency::close);
             registry.close();
-            setup.secrets().hideIn(setupLog);
 
             // Ctrl-C may have ended a "docker create" whose container the engine has created anyway.
             removeLeftOver();

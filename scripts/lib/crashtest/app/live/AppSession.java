@@ -278,14 +278,10 @@ public final class AppSession {
         try {
             diagnosis = Optional.empty();
             for (AppInstance instance : instances.all()) {
-                if (instance.close()) {
-                    excerpts.forgetMarks();
-                }
+                instance.close();
             }
             tasks.awaitEnd(CLOSE_TIMEOUT);
-            if (sink.isPresent()) {
-                sink.get().hideSecrets(instances.all());
-            }
+
         } finally {
             services.close();
             requests.ifPresent(HttpChannel::close);

@@ -162,7 +162,7 @@ final class Companion implements TrafficObserver {
     }
 
     /** SIGTERM comes first, so that a command such as "docker compose up" can stop what it has started. */
-    void close(Secrets secrets) throws IOException, InterruptedException {
+    void close() throws IOException, InterruptedException {
         try {
             if (program.isPresent()) {
                 program.get().stop(STOP_TIMEOUT);
@@ -170,7 +170,6 @@ final class Companion implements TrafficObserver {
         } finally {
             serverProxies.forEach(TcpProxy::close);
             proxy.close();
-            secrets.hideIn(log);
         }
     }
 }

@@ -30,11 +30,6 @@ final class LogExcerpts {
         sizesByInput.put(nextInput, logs.get().stream().collect(Collectors.toMap(log -> log, LogFile::size)));
     }
 
-    /** Call this if a log has been rewritten. */
-    void forgetMarks() {
-        sizesByInput.clear();
-    }
-
     Evidence.LogExcerpt quote(int input, String id) {
         var before = sizesByInput.floorEntry(input);
         var after = sizesByInput.higherEntry(input);

@@ -177,7 +177,6 @@ final class SinkCommand {
                     : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);
         } finally {
             process.kill();
-            setup.secrets().hideIn(errors);
         }
     }
 
@@ -194,13 +193,6 @@ final class SinkCommand {
 
         used.forEach(guard::onSinkConnection);
         return exitCode;
-    }
-
-    /** Call this after the last read. */
-    void hideSecrets(List<AppInstance> instances) throws IOException {
-        for (AppInstance instance : instances) {
-            setup.secrets().hideIn(resultFile(instance));
-        }
     }
 
     private Path resultFile(AppInstance instance) {

@@ -21,7 +21,7 @@ class MaskedOutputTest {
     private static final String PASSWORD = "Zq7 '\"<&>\\$\u00e9;x9Y";
 
     private static Secrets withPassword(String password) {
-        return Secrets.in(List.of("ssl.key.password=" + password), Map.of());
+        return ProgramSecrets.in(List.of("ssl.key.password=" + password), Map.of());
     }
 
     @Test
@@ -38,7 +38,7 @@ class MaskedOutputTest {
                 URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8));
         Secrets secrets = withPassword(PASSWORD);
         Path log = Files.write(directory.resolve("log"), spellings);
-        secrets.hideIn(log);
+        new LogMasker(secrets, List.of(), () -> false).mask(log);
 
         for (int i = 0; i < spellings.size(); i++) {
             String masked = secrets.hideInOwnText(spellings.get(i));
@@ -50,16 +50,16 @@ class MaskedOutputTest {
     @ParameterizedTest
     @ValueSource(strings = {"'a'\\''b cd&e'", "\"a'b c\"'d&e'", "a\\'b\\ cd\\&e"})
     void aShellCommandsSecretIsKnownAsTheProgramReceivesIt(String quoted) {
-        Secrets secrets = Secrets.in(List.of("--kill-command", "PASSWORD=" + quoted + " tool"), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of("--kill-command", "PASSWORD=" + quoted + " tool"), Map.of());
 
         assertEquals("denied: ***", secrets.hideInOwnText("denied: a'b cd&e"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"postgres", "1234", "12345678", "kafka", "pass", "a"})
+    @ValueSource(strings = {"postgres", "1234", "1234567", "kafka", "pass", "a"})
     void aCommonPasswordIsMaskedOnlyInItsPlace(String password) {
         Secrets secrets = withPassword(password);
-        String harmless = "Sent: 1234, 12345678 records to a kafka node for postgres://db, which is a pass";
+        String harmless = "Sent: 1234, 1234567 records to a kafka node for postgres://db, which is a pass";
 
         assertEquals(harmless, secrets.hide(harmless));
         assertEquals(harmless, secrets.hideInOwnText(harmless));
@@ -86,16 +86,17 @@ class MaskedOutputTest {
     @Test
     void jsonKeepsItsStructureItsNumbersAndItsIdentifiers() throws Exception {
         String json = """
-            {"type":"send-error","send-error":1234567890,"id":"1234567890",\
-            "lines":["a send-error","b\\"1234567890\\\\"],"text":"x\\",\\"y9z8 \\u001b"}\
+            {"type":"Send-3rror","Send-3rror":1234567890123,"id":"1234567890123",\
+            "lines":["a Send-3rror","b\\"1234567890123\\\\"],"text":"x\\",\\"y9z8 \\u001b"}\
             """;
-        Secrets secrets = Secrets.in(List.of("password=send-error", "token=1234567890", "secret=x\",\"y9z8"), Map.of());
+        Secrets secrets =
+                ProgramSecrets.in(List.of("password=Send-3rror", "token=1234567890123", "secret=x\",\"y9z8"), Map.of());
 
         assertEquals(
                 Map.of(
-                        "type", "send-error",
-                        "send-error", 1234567890,
-                        "id", "1234567890",
+                        "type", "Send-3rror",
+                        "Send-3rror", 1234567890123L,
+                        "id", "1234567890123",
                         "lines", List.of("a ***", "b\"***\\"),
                         "text", "*** \033"),
                 JSON.std.mapFrom(secrets.hideInJson(json)));
@@ -105,32 +106,33 @@ class MaskedOutputTest {
     void aBrokersJaasUsersAreSecretButTheRestOfTheSettingIsNot() {
         String setting = "listener.name.a.plain.sasl.jaas.config=org.x.PlainLoginModule required username=\"svc-01\""
                 + " user_admin=\"%s\" user_bob=%s;";
-        String typed = setting.formatted("ab\\\"c&d-1", "hunter2");
+        String typed = setting.formatted("ab\\\"c&d-1", "hunt3r2");
 
-        Secrets secrets = Secrets.in(List.of("--broker-property", typed), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of("--broker-property", typed), Map.of());
         assertEquals(setting.formatted("***", "***"), secrets.hideInOwnText(typed));
     }
 
     @Test
     void everyUnusualWordOfAMalformedJaasSettingIsSecret() {
-        Secrets secrets = Secrets.in(List.of("sasl.jaas.config=a.PlainLoginModule required password=b c7d8"), Map.of());
+        Secrets secrets =
+                ProgramSecrets.in(List.of("sasl.jaas.config=a.PlainLoginModule required password=b c7d8e9"), Map.of());
 
-        assertEquals("No value for key '***'", secrets.hideInOwnText("No value for key 'c7d8'"));
+        assertEquals("No value for key '***'", secrets.hideInOwnText("No value for key 'c7d8e9'"));
     }
 
     @Test
     void aNameStaysVisibleEvenIfItLooksLikeASecret() {
         String topic = "8f3a9c2b7d1e4f60a1b2c3d4";
-        Secrets secrets = Secrets.in(List.of(topic, "password=orders-v2", "token=other-v2"), Map.of());
-        secrets.keepVisible(List.of(topic, "orders-v2"));
+        Secrets secrets = ProgramSecrets.in(List.of(topic, "password=orders-v2", "token=Other-v2"), Map.of());
+        secrets.typedNames.addAll(List.of(topic, "orders-v2"));
 
-        assertEquals(topic + " orders-v2 ***", secrets.hideInOwnText(topic + " orders-v2 other-v2"));
+        assertEquals(topic + " orders-v2 ***", secrets.hideInOwnText(topic + " orders-v2 Other-v2"));
         assertEquals("password=***", secrets.hideInOwnText("password=orders-v2"));
     }
 
     @Test
     void aSettingThatOnlyLooksSecretDamagesNoMessage(@TempDir Path directory) {
-        Secrets secrets = Secrets.in(
+        Secrets secrets = ProgramSecrets.in(
                 List.of("sasl.oauthbearer.scope=orders-service", "password=kafka01-secret"),
                 Map.of("AUTH_DOMAIN", "example.com", "PROJECT_KEY", "my-shop", "CREDENTIALS", directory.toString()));
         String message = "kafka01 at b1.example.com has the group orders-service of my-shop in " + directory;
@@ -140,7 +142,8 @@ class MaskedOutputTest {
 
     @Test
     void aQuotedPasswordMayLookLikeAVariable() {
-        Secrets secrets = Secrets.in(List.of("--kill-command", "PASSWORD='$ECRET_1' TOKEN=$OTHER tool"), Map.of());
+        Secrets secrets =
+                ProgramSecrets.in(List.of("--kill-command", "PASSWORD='$ECRET_1' TOKEN=$OTHER tool"), Map.of());
 
         assertEquals("*** $OTHER", secrets.hideInOwnText("$ECRET_1 $OTHER"));
     }
@@ -148,7 +151,7 @@ class MaskedOutputTest {
     @Test
     void aPlainWordIsMaskedAtTheEndOfALongJaasSetting() {
         String setting = "a.jaas.config=a.PlainLoginModule required" + " option=\"x\"".repeat(50) + " user_bob=\"%s\";";
-        Secrets secrets = Secrets.in(List.of(setting.formatted("bobsecret")), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of(setting.formatted("bobsecret")), Map.of());
 
         assertEquals(setting.formatted("***"), secrets.hideInOwnText(setting.formatted("bobsecret")));
     }
@@ -162,7 +165,7 @@ class MaskedOutputTest {
 
     @Test
     void aStepMasksTheSecretsOfItsCommandsFile(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("client.properties"), "ssl.key.password=hunter2\n");
+        Path file = Files.writeString(directory.resolve("client.properties"), "ssl.key.password=hunt3r2\n");
         Path events = directory.resolve("events.jsonl");
         StringWriter err = new StringWriter();
         Cli.Common command = Connection.of(
@@ -173,9 +176,9 @@ class MaskedOutputTest {
         Cli.Common step = command.forStep("perf", new PrintWriter(err), event -> {});
         step.clients();
 
-        step.say("a hunter2");
-        command.err.printf("b %s%n", "hunter2");
-        command.emit("note", "text", "c hunter2");
+        step.say("a hunt3r2");
+        command.err.printf("b %s%n", "hunt3r2");
+        command.emit("note", "text", "c hunt3r2");
 
         assertEquals(List.of("a ***", "b ***"), err.toString().lines().toList());
         assertEquals("c ***", JSON.std.mapFrom(Files.readString(events)).get("text"));

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the boundary between a secret and the harmless text that resembles it. */
 class SecretBoundariesTest {
     private static Secrets secrets(String... arguments) {
-        return Secrets.in(List.of(arguments), Map.of());
+        return ProgramSecrets.in(List.of(arguments), Map.of());
     }
 
     @ParameterizedTest
@@ -29,8 +29,9 @@ class SecretBoundariesTest {
         "--cache.key=shop7x --password=shop7x, eu-shop7x-orders, ***"
     })
     void onlyAGuessStaysVisibleBecauseItIsPartOfATopicName(String arguments, String topic, String expected) {
-        Secrets secrets = secrets(arguments.split(" ", -1));
-        secrets.keepVisible(List.of(topic));
+        Secrets secrets = new Secrets();
+        secrets.typedNames.add(topic);
+        new ProgramSecrets(secrets).collect(List.of(arguments.split(" ", -1)), Map.of());
 
         assertEquals(expected, secrets.hide("shop7x"));
     }
@@ -59,7 +60,7 @@ class SecretBoundariesTest {
     @ParameterizedTest
     @CsvSource({"-H, X-Tenant: ***", "--title, X-Tenant: acme"})
     void anUnknownHeaderIsSecretOnlyAfterAHeaderOption(String option, String expected) {
-        assertEquals(List.of(option, expected), Secrets.mask(List.of(option, "X-Tenant: acme")));
+        assertEquals(List.of(option, expected), SecretsTest.repeated(List.of(option, "X-Tenant: acme")));
     }
 
     @ParameterizedTest
@@ -69,13 +70,13 @@ class SecretBoundariesTest {
         "copyToS3IfItIsNotUpToDate, copyToS3IfItIsNotUpToDate"
     })
     void aLongWordIsMaskedOnlyIfItLooksRandom(String word, String expected) {
-        assertEquals(expected, Secrets.mask(word));
+        assertEquals(expected, ProgramSecrets.mask(word));
     }
 
     @ParameterizedTest
     @CsvSource({
         "order-123456, order-1234567, order-1234567",
-        "order-1234567, order-12345678, ***8",
+        "order-1234567, order-12345678, order-12345678",
         "123456789, 9123456789 123456789, 9123456789 ***",
         "hunter2x, 9hunter2x9, 9***9"
     })
@@ -101,24 +102,30 @@ class SecretBoundariesTest {
 
         assertEquals(
                 List.of("/opt/sesame/run", "postgres", "1234", "***"),
-                secrets.hide(List.of("/opt/sesame/run", "postgres", "1234", "sesame")));
+                ProgramSecrets.hideInArguments(secrets, List.of("/opt/sesame/run", "postgres", "1234", "sesame")));
     }
 
     @Test
     void aShellCommandLosesEveryCopyOfItsPassword() {
-        assertEquals("app --password *** && echo ***", Secrets.maskCommand("app --password hunter2x && echo hunter2x"));
+        assertEquals(
+                "app --password *** && echo ***",
+                ProgramSecrets.maskCommand("app --password hunter2x && echo hunter2x"));
     }
 
     @Test
     void aQuotedLineAlsoLosesSecretsThatWereNotCollected() {
-        assertEquals("*** token=***", secrets("--password=hunter2x").hideInQuotedLine("hunter2x token=other9"));
+        assertEquals(
+                "*** token=***",
+                ProgramSecrets.hideInQuotedLine(secrets("--password=hunter2x"), "hunter2x token=other9"));
     }
 
     @Test
     void shorteningAQuotedLineDoesNotRevealTheStartOfASecret() {
         String start = ". ".repeat(998);
 
-        assertEquals(start + "*** ", secrets("--password=hunter2x").hideInQuotedLine(start + "hunter2x failed"));
+        assertEquals(
+                start + "*** ",
+                ProgramSecrets.hideInQuotedLine(secrets("--password=hunter2x"), start + "hunter2x failed"));
     }
 
     @Test
@@ -134,7 +141,7 @@ class SecretBoundariesTest {
         FileTime modified = FileTime.fromMillis(1_000_000_000_000L);
         Files.setLastModifiedTime(log, modified);
 
-        secrets("--password=hunter2x").hideIn(log);
+        new LogMasker(secrets("--password=hunter2x"), List.of(), () -> false).mask(log);
 
         assertEquals(modified, Files.getLastModifiedTime(log));
         try (var files = Files.list(directory)) {

@@ -14,54 +14,59 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretsTest {
+    static List<String> repeated(List<String> arguments) {
+        return ProgramSecrets.hideInArguments(ProgramSecrets.in(arguments, Map.of()), arguments);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "DB_PASSWORD=hunter2 app",
-                "PGPASSWORD='hunter2' psql -At",
-                "app --db.password=hunter2 --port 1",
-                "app --api-key hunter2 --port 1",
-                "java -Dspring.datasource.password=\"hunter2\" -jar app.jar",
-                "SECRET_KEY_BASE=hunter2 app",
-                "MYSQL_PWD=hunter2 app",
-                "DBPASS=hunter2 app --dbPass=hunter2 --passwordValue=hunter2 STRIPE_KEY=hunter2",
-                "app 'required password = \"hunter2\";' \"{'password': 'hunter2'}\" 'password: hunter2'",
-                "app shop:hunter2@tcp(db:3306)/shop jdbc:oracle:thin:shop/hunter2@db",
-                "sqlcmd -S db -P hunter2",
-                "app postgres://shop:hunter2@localhost:5432/shop",
-                "app 'jdbc:postgresql://localhost/shop?user=shop&password=hunter2&ssl=false'",
-                "app 'Server=db;Pwd=hunter2;Database=shop'",
-                "app '{\"clientSecret\": \"hunter2\"}'",
-                "mysql -h db -phunter2 -e 'SELECT id FROM orders'",
-                "redis-cli -a hunter2 --no-auth-warning keys '*'",
-                "curl -s -u elastic:hunter2 localhost:9200",
-                "curl -H 'Authorization: Bearer hunter2' localhost",
-                "curl -H 'Authorization: ApiKey hunter2' -H \"Proxy-Authorization: Splunk hunter2\" localhost",
-                "curl -H 'Authorization: hunter2' -H 'Accept: text/plain' localhost | jq .",
-                "curl -sH \"X-Custom: hunter2\">out && curl -u hunter2: localhost",
-                "SLACK_WEBHOOK=hunter2 app",
-                "curl -H 'X-Never-Heard-Of: hunter2' -H X-Other:hunter2 localhost",
-                "wget --header='Ocp-Apim-Subscription-Key: hunter2' localhost",
-                "http localhost 'Authorization:ApiKey hunter2' Cookie:hunter2",
-                "curl -sb hunter2 --cookie hunter2 --oauth2-bearer hunter2 'localhost/?key=hunter2&sig=hunter2'",
-                "app '{\"Authorization\": \"hunter2\"}' https://hunter2@sentry.example/1",
-                "psql -c \"create user shop password 'hunter2'\" -c \"ALTER ROLE shop WITH PASSWORD E'hunter2'\"",
-                "psql -c 'create user shop password '\\''hunter2'\\''' -c 'alter user shop password $$hunter2$$'",
-                "mariadb -e \"CREATE USER a IDENTIFIED BY 'hunter2'; SET PASSWORD = PASSWORD('hunter2')\"",
-                "redis-server --requirepass hunter2 --masterauth hunter2",
-                "redis-cli config set requirepass hunter2",
-                "java -Dstripe.key=hunter2 -jar app.jar --license-key hunter2 --signingKey=hunter2"
+                "DB_PASSWORD=hunt3r2 app",
+                "PGPASSWORD='hunt3r2' psql -At",
+                "app --db.password=hunt3r2 --port 1",
+                "app --api-key hunt3r2 --port 1",
+                "java -Dspring.datasource.password=\"hunt3r2\" -jar app.jar",
+                "SECRET_KEY_BASE=hunt3r2 app",
+                "MYSQL_PWD=hunt3r2 app",
+                "DBPASS=hunt3r2 app --dbPass=hunt3r2 --passwordValue=hunt3r2 STRIPE_KEY=hunt3r2",
+                "app 'required password = \"hunt3r2\";' \"{'password': 'hunt3r2'}\" 'password: hunt3r2'",
+                "app shop:hunt3r2@tcp(db:3306)/shop jdbc:oracle:thin:shop/hunt3r2@db",
+                "sqlcmd -S db -P hunt3r2",
+                "app postgres://shop:hunt3r2@localhost:5432/shop",
+                "app 'jdbc:postgresql://localhost/shop?user=shop&password=hunt3r2&ssl=false'",
+                "app 'Server=db;Pwd=hunt3r2;Database=shop'",
+                "app '{\"clientSecret\": \"hunt3r2\"}'",
+                "mysql -h db -phunt3r2 -e 'SELECT id FROM orders'",
+                "redis-cli -a hunt3r2 --no-auth-warning keys '*'",
+                "curl -s -u elastic:hunt3r2 localhost:9200",
+                "curl -H 'Authorization: Bearer hunt3r2' localhost",
+                "curl -H 'Authorization: ApiKey hunt3r2' -H \"Proxy-Authorization: Splunk hunt3r2\" localhost",
+                "curl -H 'Authorization: hunt3r2' -H 'Accept: text/plain' localhost | jq .",
+                "curl -sH \"X-Custom: hunt3r2\">out && curl -u hunt3r2: localhost",
+                "SLACK_WEBHOOK=hunt3r2 app",
+                "curl -H 'X-Never-Heard-Of: hunt3r2' -H X-Other:hunt3r2 localhost",
+                "wget --header='Ocp-Apim-Subscription-Key: hunt3r2' localhost",
+                "http localhost 'Authorization:ApiKey hunt3r2' Cookie:hunt3r2",
+                "curl -sb hunt3r2 --cookie hunt3r2 --oauth2-bearer hunt3r2 'localhost/?key=hunt3r2&sig=hunt3r2'",
+                "app '{\"Authorization\": \"hunt3r2\"}' https://hunt3r2@sentry.example/1",
+                "psql -c \"create user shop password 'hunt3r2'\" -c \"ALTER ROLE shop WITH PASSWORD E'hunt3r2'\"",
+                "psql -c 'create user shop password '\\''hunt3r2'\\''' -c 'alter user shop password $$hunt3r2$$'",
+                "mariadb -e \"CREATE USER a IDENTIFIED BY 'hunt3r2'; SET PASSWORD = PASSWORD('hunt3r2')\"",
+                "redis-server --requirepass hunt3r2 --masterauth hunt3r2",
+                "redis-cli config set requirepass hunt3r2",
+                "java -Dstripe.key=hunt3r2 -jar app.jar --license-key hunt3r2 --signingKey=hunt3r2"
             })
     void masksOnlyTheSecret(String line) {
-        String masked = line.replace("hunter2", "***");
+        String masked = line.replace("hunt3r2", "***");
 
-        assertEquals(masked, Secrets.mask(line));
-        assertEquals(masked, Secrets.mask(masked));
-        assertEquals(List.of("--", masked), Secrets.mask(List.of("--", line)));
-        assertEquals("denied: ***", Secrets.in(List.of("--", line), Map.of()).hide("denied: hunter2"));
+        assertEquals(masked, ProgramSecrets.mask(line));
+        assertEquals(masked, ProgramSecrets.mask(masked));
+        assertEquals(List.of("--", masked), repeated(List.of("--", line)));
+        assertEquals(
+                "denied: ***", ProgramSecrets.in(List.of("--", line), Map.of()).hide("denied: hunt3r2"));
 
-        String common = line.replace("hunter2", "guest");
-        assertEquals(masked, Secrets.in(List.of("--", common), Map.of()).hideInOwnText(common));
+        String common = line.replace("hunt3r2", "guest");
+        assertEquals(masked, ProgramSecrets.in(List.of("--", common), Map.of()).hideInOwnText(common));
     }
 
     @ParameterizedTest
@@ -79,36 +84,39 @@ class SecretsTest {
                 "kcat -K: -X message.timeout.ms=1 http://localhost:80/a@b"
             })
     void leavesOtherTextAlone(String line) {
-        assertEquals(line, Secrets.mask(line));
+        assertEquals(line, ProgramSecrets.mask(line));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "curl -H 'Cookie: theme=dark; session=hunter2' localhost",
-                "curl -H \"Authorization: AWS4-HMAC-SHA256 Credential=a/b, Signature=hunter2\" localhost",
-                "curl -H 'Authorization: Digest username=\"shop\", response=\"hunter2\"' localhost",
-                "curl -H \"Authorization: Digest username=\\\"shop\\\", response=\\\"hunter2\\\"\" localhost",
-                "curl -H 'X-Unknown: Custom hunter2' localhost"
+                "curl -H 'Cookie: theme=dark; session=hunt3r2' localhost",
+                "curl -H \"Authorization: AWS4-HMAC-SHA256 Credential=a/b, Signature=hunt3r2\" localhost",
+                "curl -H 'Authorization: Digest username=\"shop\", response=\"hunt3r2\"' localhost",
+                "curl -H \"Authorization: Digest username=\\\"shop\\\", response=\\\"hunt3r2\\\"\" localhost",
+                "curl -H 'X-Unknown: Custom hunt3r2' localhost"
             })
     void masksEveryPartOfAHeader(String line) {
-        assertFalse(Secrets.mask(line).contains("hunter2"), Secrets.mask(line));
-        assertEquals(Secrets.mask(line), Secrets.mask(Secrets.mask(line)));
-        assertEquals("got ***", Secrets.in(List.of("--setup", line), Map.of()).hide("got hunter2"));
+        assertFalse(ProgramSecrets.mask(line).contains("hunt3r2"), ProgramSecrets.mask(line));
+        assertEquals(ProgramSecrets.mask(line), ProgramSecrets.mask(ProgramSecrets.mask(line)));
+        assertEquals(
+                "got ***", ProgramSecrets.in(List.of("--setup", line), Map.of()).hide("got hunt3r2"));
     }
 
     @Test
     void aRandomValueIsSecretUnderAnyName() {
         String token = "live_51Hq8ZxT3vB9mK2pL7wRa4Yc";
 
-        assertEquals("app --stripe *** ACCOUNT=***", Secrets.mask("app --stripe " + token + " ACCOUNT=" + token));
-        assertEquals("got ***", Secrets.in(List.of(), Map.of("STRIPE", token)).hide("got " + token));
+        assertEquals(
+                "app --stripe *** ACCOUNT=***", ProgramSecrets.mask("app --stripe " + token + " ACCOUNT=" + token));
+        assertEquals(
+                "got ***", ProgramSecrets.in(List.of(), Map.of("STRIPE", token)).hide("got " + token));
     }
 
     @Test
     void aGuessIsMaskedOnlyInItsPlaceIfItIsAPlainWord() {
         String command = "curl -H 'X-Tenant: orders' -H \"X-User: $USER\" localhost/orders";
-        Secrets secrets = Secrets.in(
+        Secrets secrets = ProgramSecrets.in(
                 List.of("--setup", command, "--", "app", "--redis-key", "orders"),
                 Map.of(
                         "USER",
@@ -128,7 +136,7 @@ class SecretsTest {
 
         assertEquals(
                 "JWT=*** curl -H \"Authorization: Bearer ***\"",
-                Secrets.mask("JWT=" + token + " curl -H \"Authorization: Bearer " + token + "\""));
+                ProgramSecrets.mask("JWT=" + token + " curl -H \"Authorization: Bearer " + token + "\""));
     }
 
     @Test
@@ -137,15 +145,15 @@ class SecretsTest {
 
         assertEquals(
                 List.of("--", "redis-cli", "-a", "***"),
-                Secrets.in(arguments, Map.of()).hide(arguments));
+                ProgramSecrets.hideInArguments(ProgramSecrets.in(arguments, Map.of()), arguments));
     }
 
     @Test
     void aVariableInThePlaceOfASecretIsSecret() {
         List<String> arguments = List.of("--setup", "curl -H \"Authorization: ApiKey $ES\" localhost");
-        Secrets secrets = Secrets.in(arguments, Map.of("ES", "hunter2"));
+        Secrets secrets = ProgramSecrets.in(arguments, Map.of("ES", "hunter2"));
 
-        assertEquals(arguments, secrets.hide(arguments));
+        assertEquals(arguments, ProgramSecrets.hideInArguments(secrets, arguments));
         assertEquals("got ***", secrets.hide("got hunter2"));
     }
 
@@ -155,7 +163,11 @@ class SecretsTest {
         List<String> lines = List.of("-----BEGIN PRIVATE KEY-----", "first", "second", "-----END PRIVATE KEY-----");
         Path log = Files.write(directory.resolve("log"), lines);
 
-        Secrets.in(List.of(), Map.of("IDENTITY", String.join(lineBreak, lines))).hideIn(log);
+        new LogMasker(
+                        ProgramSecrets.in(List.of(), Map.of("IDENTITY", String.join(lineBreak, lines))),
+                        List.of(),
+                        () -> false)
+                .mask(log);
 
         assertEquals(List.of(lines.get(0), "***", "***", lines.get(3)), Files.readAllLines(log));
     }
@@ -164,29 +176,35 @@ class SecretsTest {
     void anArgumentIsSecretUpToItsEnd() {
         List<String> arguments = List.of("--", "DB_PASS=a b;c&d", "app", "--password", "e f g", "--port", "1");
 
-        assertEquals(List.of("--", "DB_PASS=***", "app", "--password", "***", "--port", "1"), Secrets.mask(arguments));
-        assertEquals("*** ***", Secrets.in(arguments, Map.of()).hide("a b;c&d e f g"));
+        assertEquals(List.of("--", "DB_PASS=***", "app", "--password", "***", "--port", "1"), repeated(arguments));
+        assertEquals("*** ***", ProgramSecrets.in(arguments, Map.of()).hide("a b;c&d e f g"));
     }
 
     @Test
     void aLogLosesOnlyItsSecrets(@TempDir Path directory) throws Exception {
         Path log = Files.writeString(directory.resolve("log"), "in /home\r\n\u00ff hunter2\nend", ISO_8859_1);
 
-        Secrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")).hideIn(log);
+        new LogMasker(
+                        ProgramSecrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")),
+                        List.of(),
+                        () -> false)
+                .mask(log);
 
         assertEquals("in /home\r\n\u00ff ***\nend", Files.readString(log, ISO_8859_1));
     }
 
     @Test
     void anInheritedSecretIsMaskedInAnyArgumentButASettingIsNot() {
-        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "hunter2", "USE_AUTH", "true"));
+        Secrets secrets = ProgramSecrets.in(List.of(), Map.of("DB_PASSWORD", "hunter2", "USE_AUTH", "true"));
 
-        assertEquals(List.of("app", "***", "true"), secrets.hide(List.of("app", "hunter2", "true")));
+        assertEquals(
+                List.of("app", "***", "true"),
+                ProgramSecrets.hideInArguments(secrets, List.of("app", "hunter2", "true")));
     }
 
     @Test
     void aPasswordIsMaskedWithAndWithoutPercentEncoding() {
-        Secrets secrets = Secrets.in(List.of("redis://:a%40b%2F1@cache", "DB_PASSWORD=100%/c"), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of("redis://:a%40b%2F1@cache", "DB_PASSWORD=100%/c"), Map.of());
 
         assertEquals("*** and ***", secrets.hide("a@b/1 and 100%25%2Fc"));
     }
@@ -196,9 +214,9 @@ class SecretsTest {
     void masksTheWholeValueOfASensitiveHeader(String start) {
         List<String> arguments = List.of("--input-header", start + "abcdef123456", "--input-header", "type:created");
 
-        assertFalse(Secrets.mask(arguments).toString().contains("abcdef"));
-        assertEquals("type:created", Secrets.mask(arguments).get(3));
-        assertEquals("got ***", Secrets.in(arguments, Map.of()).hide("got abcdef123456"));
+        assertFalse(repeated(arguments).toString().contains("abcdef"));
+        assertEquals("type:created", repeated(arguments).get(3));
+        assertEquals("got ***", ProgramSecrets.in(arguments, Map.of()).hide("got abcdef123456"));
     }
 
     @ParameterizedTest
@@ -218,37 +236,38 @@ class SecretsTest {
                 "{Authorization=[Bearer canary"
             })
     void aLoggedValueIsMaskedUpToItsEnd(String line) {
-        assertFalse(Secrets.mask(line).contains("canary"), Secrets.mask(line));
+        assertFalse(ProgramSecrets.mask(line).contains("canary"), ProgramSecrets.mask(line));
     }
 
     @Test
     void anOrdinaryWordIsNotMaskedInsideALongerWord() {
-        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "late"));
+        Secrets secrets = ProgramSecrets.in(List.of(), Map.of("DB_PASSWORD", "late"));
 
         assertEquals("latest plate: *** -p*** \033[1m***", secrets.hide("latest plate: late -plate \033[1mlate"));
     }
 
     @Test
     void aPlainWordIsMaskedInAnUnknownPlaceUnlessItIsInAPath() {
-        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "sunflower"));
+        Secrets secrets = ProgramSecrets.in(List.of(), Map.of("DB_PASSWORD", "sunflower"));
 
         assertEquals(
                 List.of("-W", "***", "shop/***@db", "target/sunflower.jar"),
-                secrets.hide(List.of("-W", "sunflower", "shop/sunflower@db", "target/sunflower.jar")));
+                ProgramSecrets.hideInArguments(
+                        secrets, List.of("-W", "sunflower", "shop/sunflower@db", "target/sunflower.jar")));
     }
 
     @Test
     void aKnownPasswordStaysMaskedIfAHeaderAndATopicAlsoContainIt() {
-        Secrets secrets = Secrets.in(List.of("--", "app --password=hunter2"), Map.of());
-        secrets.addArguments(List.of("--", "curl -H 'X-Custom: hunter2' localhost"));
-        secrets.keepVisible(List.of("orders-hunter2"));
+        Secrets secrets = ProgramSecrets.in(List.of("--", "app --password=hunter2"), Map.of());
+        new ProgramSecrets(secrets).collect(List.of("--", "curl -H 'X-Custom: hunter2' localhost"), Map.of());
+        secrets.typedNames.addAll(List.of("orders-hunter2"));
 
         assertEquals("denied: ***", secrets.hide("denied: hunter2"));
     }
 
     @Test
     void aPasswordIsMaskedIfTheProgramRemovesItsQuotes() {
-        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "' hunter2 '"));
+        Secrets secrets = ProgramSecrets.in(List.of(), Map.of("DB_PASSWORD", "' hunter2 '"));
 
         assertEquals("denied: (***)", secrets.hide("denied: (hunter2)"));
     }

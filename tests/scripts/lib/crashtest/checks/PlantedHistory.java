@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import scripts.lib.checks.reported.RecordId;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.history.Compare;
@@ -82,7 +82,7 @@ final class PlantedHistory {
         output = new OutputRecorder(
                 new IdFinder(records, RecordId.KEY),
                 new OutputRecorder.Rules(
-                        RecordCodec.NONE, header, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
+                        RecordCodec.NONE, header, new IgnoredFields(List.of()), ProgramSecrets.in(List.of(), Map.of())),
                 entries::add);
     }
 

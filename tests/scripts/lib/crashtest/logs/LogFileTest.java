@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 
 class LogFileTest {
@@ -19,7 +20,7 @@ class LogFileTest {
     Path directory;
 
     private LogFile log(String text) throws IOException {
-        Secrets secrets = Secrets.in(List.of("DB_PASSWORD=made-up-secret"), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of("DB_PASSWORD=made-up-secret"), Map.of());
         return new LogFile(Files.writeString(directory.resolve("app.log"), text), secrets);
     }
 
@@ -108,7 +109,8 @@ class LogFileTest {
         Path file = log("INFO Created the topic ERROR-events\nWARN Busy\njava.net.BindException: " + secret + "\n")
                 .path();
 
-        List<LogError> errors = new LogFile(file, Secrets.in(List.of(), Map.of("PASSWORD", secret))).recentErrors();
+        List<LogError> errors =
+                new LogFile(file, ProgramSecrets.in(List.of(), Map.of("PASSWORD", secret))).recentErrors();
 
         assertEquals(
                 List.of("java.net.BindException: ***"),

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 import scripts.CrashTest;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.crashtest.app.Observation;
 
 class FoundOptionsTest {
@@ -33,7 +33,7 @@ class FoundOptionsTest {
                 List.of("127.0.0.1:5432"),
                 List.of(8080),
                 Optional.empty());
-        return new FoundOptions(seen, log, List.of(), List.of(command), Secrets.in(List.of(command), Map.of()));
+        return new FoundOptions(seen, log, List.of(), List.of(command), ProgramSecrets.in(List.of(command), Map.of()));
     }
 
     private List<String> readBack(FoundOptions found) throws IOException {

@@ -21,6 +21,7 @@ import org.xml.sax.InputSource;
 import picocli.CommandLine;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.util.Guarantee;
@@ -86,7 +87,7 @@ class RepeatCommandTest {
             }
 
             CrashResult result = resultWith(RepeatCommand.of(
-                    "crash-test", Secrets.in(typed, ENVIRONMENT).hide(typed)));
+                    "crash-test", ProgramSecrets.hideInArguments(ProgramSecrets.in(typed, ENVIRONMENT), typed)));
             for (String printed : List.of(ResultTexts.links(result, REPORT), fromHtml(result), fromJUnit(result))) {
                 assertEquals(expected, paste(shell, printed), "Seed " + seed + ": " + printed);
             }

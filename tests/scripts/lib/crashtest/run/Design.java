@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.app.RunPlan;
@@ -155,7 +155,7 @@ final class Design {
                 new RunPlan.Limits(
                         Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay, failsFast),
                 new RunPlan.Servers(hasDatabase ? List.of("db") : List.of(), false, Optional.empty(), false),
-                Secrets.in(List.of(), Map.of()));
+                ProgramSecrets.in(List.of(), Map.of()));
     }
 
     @Override

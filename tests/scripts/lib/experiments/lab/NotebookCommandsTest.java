@@ -16,7 +16,7 @@ import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.RequestFault;
@@ -50,8 +50,8 @@ class NotebookCommandsTest {
         cluster.brokerProperties.values.put("super.users", "User:a;User:b");
         cluster.brokerProperties.values.put("ssl.key.password", "opensesame");
 
-        String written =
-                Secrets.in(cluster.brokerProperties.toArguments(), Map.of()).hideInOwnText(cluster.command());
+        String written = ProgramSecrets.in(cluster.brokerProperties.toArguments(), Map.of())
+                .hideInOwnText(cluster.command());
         assertFalse(written.contains("opensesame"), written);
         assertTrue(written.contains("super.users=User:a;User:b' "), written);
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Await;
-import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.logs.LogFile;
@@ -47,7 +47,7 @@ class ThreadDumpsTest {
             try (Socket client = server.accept()) {
                 client.getOutputStream().write(1);
                 TestCluster.await("the program to wait", () -> isIdle(program));
-                var threads = new ThreadDumps(new LogFile(log, Secrets.in(List.of(), Map.of()))).take(program);
+                var threads = new ThreadDumps(new LogFile(log, ProgramSecrets.in(List.of(), Map.of()))).take(program);
                 return new Waiters(threads, Wait.DEPENDENCY, Set.of()).line();
             } finally {
                 program.kill();

@@ -19,6 +19,7 @@ import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.VerdictOutput;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
@@ -78,7 +79,7 @@ public class CheckReplicas implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        home.connectIfTyped(common);
+        LocalCluster.connectIfTyped(home.dataDir, common);
         ReplicaCheck check = new ReplicaCheck(common, topics, home.dataDir);
         junit.expect(() -> List.of(ReplicaVerdict.QUESTION));
         ReplicaVerdict verdict = junit.run("check-replicas", check::run, found -> found.addTo(junit));

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
 import picocli.CommandLine.Command;
@@ -139,8 +140,9 @@ public class Cluster implements Callable<Integer> {
         }
 
         EmbeddedCluster cluster = new EmbeddedCluster(home.dataDir, options, common);
-        NamedCluster.find(common).filter(NamedCluster::isTyped).ifPresent(named -> {
-            cluster.local().requireNotMistakenFor(named);
+        Optional<NamedCluster> chosen = NamedCluster.find(common);
+        chosen.filter(NamedCluster::isTyped).ifPresent(named -> {
+            cluster.local().requireNotMistakenFor(named, common);
             if (!cluster.local().exists()) {
                 common.warnAboutUnused(named.origin(), "--port-base and --data-dir choose the local cluster");
             }
@@ -151,8 +153,14 @@ public class Cluster implements Callable<Integer> {
                 EmbeddedCluster.Up up = cluster.upWithProgress();
                 new RunData(cluster.local()).keep();
                 cluster.warnIfBatchingDiffers();
+                Optional<NamedCluster> other = chosen.filter(named -> !named.isTyped()
+                        && !named.leadsTo(cluster.local().shape().bootstrap()));
+                other.ifPresent(named -> common.say(
+                        "%s points to another cluster (%s), so commands will connect to that cluster unless"
+                                + " you pass -b. Unset the variable to use the local cluster.",
+                        named.origin(), named.addresses()));
                 common.print(describe(up, cluster.local()));
-                suggestDashboard(cluster.local());
+                suggestDashboard(cluster.local(), other);
             }
             case DOWN -> common.print(Invocation.adapt(cluster.endUnused()));
             case DELETE -> common.print(cluster.deleteUnused());
@@ -174,14 +182,13 @@ public class Cluster implements Callable<Integer> {
     }
 
     /** Names the cluster in the command, unless the dashboard would find it anyway. */
-    private void suggestDashboard(LocalCluster cluster) {
+    private void suggestDashboard(LocalCluster cluster, Optional<NamedCluster> other) {
         if (common.json) {
             return;
         }
 
         List<String> options = new ArrayList<>();
-        if (!cluster.dataDir.equals(NodesFolder.defaultDataDir())
-                || !Cli.clusterOfEnvironment(common.spec).isEmpty()) {
+        if (!cluster.dataDir.equals(NodesFolder.defaultDataDir()) || other.isPresent()) {
             options.addAll(List.of("-b", cluster.shape().bootstrap(), "--data-dir", cluster.dataDir.toString()));
             if (cluster.shape().security() != ClusterShape.Security.NONE) {
                 options.addAll(List.of(
@@ -202,13 +209,6 @@ public class Cluster implements Callable<Integer> {
                     "kraft-lab's commands authenticate as the user admin. For other tools, pass --command-config with"
                             + " client.properties, producer.properties or consumer.properties from %s.",
                     cluster.dataDir);
-        }
-        String other = Cli.clusterOfEnvironment(common.spec);
-        if (!other.isEmpty() && !cluster.shape().bootstrap().contains(other)) {
-            common.say(
-                    "KAFKA_BOOTSTRAP points to another cluster (%s), so commands will connect to that cluster unless"
-                            + " you pass -b. Unset the variable to use the local cluster.",
-                    other);
         }
         if (up.alreadyUp()) return "Already up: " + bootstrap;
         return String.format(Locale.ROOT, "Up in %.1f s: %s", up.took().toMillis() / 1e3, bootstrap);

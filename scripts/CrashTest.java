@@ -34,6 +34,7 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.ProgramSecrets;
+import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.crashtest.options.ArgumentFiles;
@@ -116,6 +117,7 @@ public class CrashTest implements Callable<Integer> {
     };
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 

@@ -24,6 +24,7 @@ import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
@@ -85,7 +86,7 @@ public class Dashboard implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        home.connectIfTyped(common);
+        LocalCluster.connectIfTyped(home.dataDir, common);
         if (inputs.isEmpty()) common.clients().usableAddresses();
         Report report = report();
         List<ReportRun> runs =

@@ -29,6 +29,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
@@ -122,6 +123,7 @@ public class FailoverMatrix implements Callable<Integer> {
     private MatrixFolder folder;
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

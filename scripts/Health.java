@@ -15,6 +15,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.health.ClusterHealth;
 import scripts.lib.cluster.health.HealthEvent;
@@ -70,7 +71,7 @@ public class Health implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        home.connectIfTyped(common);
+        LocalCluster.connectIfTyped(home.dataDir, common);
         Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
         ClusterHealth health = HealthQuery.run(common, nodeToRestart, home.dataDir);
         Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));

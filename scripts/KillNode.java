@@ -230,10 +230,9 @@ public class KillNode implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         accessOptions.warnAboutUnused(output::say);
-        Injector injector = accessOptions.access().open(connection.timeout, localFile -> {
-            localFile.ifPresent(connection::useUnlessClusterIsNamed);
-            return connection.resolve(output::say);
-        });
+        Injector injector = accessOptions
+                .access()
+                .open(connection.timeout, connection::useLocalCluster, () -> connection.resolve(output::say));
         connection.bootstrapServer = injector.addresses();
         Report report = new Report(injector.runtime());
         report.announceRuntime();
@@ -1426,10 +1425,11 @@ public class KillNode implements Callable<Integer> {
             return kind == RuntimeKind.EXTERNAL || killCommand != null || startCommand != null;
         }
 
-        /** Chooses the runtime. For a local one, the connector is offered that cluster's client properties. */
-        public Injector open(Duration timeout, Function<Optional<Path>, Clients> connector) throws Exception {
+        /** Chooses the runtime. A local one offers its addresses and its client properties as the defaults. */
+        public Injector open(Duration timeout, BiConsumer<String, Path> defaults, Supplier<Clients> connector)
+                throws Exception {
             if (isExternal()) {
-                Clients clients = connector.apply(Optional.empty());
+                Clients clients = connector.get();
                 return new Injector(new External(clients, killCommand, startCommand), clients);
             }
 
@@ -1443,8 +1443,10 @@ public class KillNode implements Callable<Integer> {
                 throw new Exit(UNREACHABLE, "No local cluster was found. " + advice);
             }
 
-            Optional<Path> file = Optional.of(dataDir.resolve("client.properties"));
-            return new Injector(runtime, restrictTo(nodes, connector.apply(file.filter(Files::exists))));
+            var brokers = nodes.stream().filter(Target::isBroker);
+            String addresses = brokers.map(node -> node.host + ":" + node.port).collect(joining(","));
+            defaults.accept(addresses, dataDir.resolve("client.properties"));
+            return new Injector(runtime, restrictTo(addresses, runtime.kind(), connector.get()));
         }
 
         /** Prefers the cluster that is running. If neither is, the embedded one counts until 'cluster down'. */
@@ -1463,18 +1465,15 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Refuses the address of another cluster, because its controller may have the ID of a local node. */
-        private static Clients restrictTo(List<Target> nodes, Clients clients) {
-            var brokers = nodes.stream().filter(Target::isBroker);
-            List<String> local =
-                    brokers.map(node -> node.host + ":" + node.port).toList();
-            String given = clients.addresses().replace("127.0.0.1", "localhost");
-            boolean isOther = Collections.disjoint(local, List.of(given.split("\\s*,\\s*")));
-            if (isOther && !given.equals(LabCluster.DEFAULT_ADDRESSES)) {
+        private static Clients restrictTo(String addresses, RuntimeKind runtime, Clients clients) {
+            // The containers advertise the default addresses, even if their engine is on another machine.
+            String known = runtime == RuntimeKind.DOCKER ? addresses + "," + LabCluster.DEFAULT_ADDRESSES : addresses;
+            String given = clients.addresses();
+            if (!LabCluster.leadsTo(known, given)) {
                 String advice = "To inject a fault into its nodes, specify --kill-command.";
                 throw new Exit(REFUSED, given + " isn't the local cluster. " + advice);
             }
 
-            String addresses = String.join(",", local);
             String name = clients.clusterName().replace(clients.addresses(), addresses);
             return new Clients(clients.propertiesWith(Map.of("bootstrap.servers", addresses)), clients.timeout(), name);
         }
@@ -2519,6 +2518,9 @@ public class KillNode implements Callable<Integer> {
         /** Gets the passwords in the file of client properties. */
         Secrets secrets = new Secrets();
 
+        /** Whether another cluster than the one in the user's home has supplied the defaults. */
+        boolean hasDefaults;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -2533,14 +2535,11 @@ public class KillNode implements Callable<Integer> {
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
-            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
-                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
-            }
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
             }
 
-            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+            if (!hasDefaults) {
                 useLabHome(warnings);
             }
 
@@ -2587,15 +2586,33 @@ public class KillNode implements Callable<Integer> {
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
         public void announceCluster(Consumer<String> warnings) {
-            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+            if (!hasExplicitAddress() && !LabCluster.isAt(bootstrapServer)) {
                 warnings.accept("Using the cluster at " + bootstrapServer + ".");
             }
         }
 
-        public void useUnlessClusterIsNamed(Path clientFile) {
-            if (commandConfig == null && bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+        /** Supplies the addresses if the user has named none, and the file if the addresses lead to these nodes. */
+        public void useLocalCluster(String nodeAddresses, Path clientFile) {
+            hasDefaults = true;
+            applyDefaults(nodeAddresses, clientFile);
+        }
+
+        private void applyDefaults(String nodeAddresses, Path clientFile) {
+            if (hasDefaultAddress()) {
+                bootstrapServer = nodeAddresses;
+            }
+
+            boolean lacksFile = commandConfig == null || Path.of("").equals(commandConfig);
+            if (lacksFile && Files.exists(clientFile) && LabCluster.leadsTo(nodeAddresses, bootstrapServer)) {
                 commandConfig = clientFile;
             }
+        }
+
+        /** Returns true if nothing has chosen an address yet. Picocli reads a system property like a variable. */
+        public boolean hasDefaultAddress() {
+            String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
+            boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
+            return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
         }
 
         public boolean hasExplicitAddress() {
@@ -2606,14 +2623,12 @@ public class KillNode implements Callable<Integer> {
             return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        void useLabHome(Consumer<String> warnings) {
-            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
-                commandConfig = LabCluster.CLIENT_FILE;
-            }
-            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+        private void useLabHome(Consumer<String> warnings) {
+            if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
                 warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
                         + " another cluster. Run './jbang cluster status' to find out.");
             }
+            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
@@ -3433,7 +3448,7 @@ public class KillNode implements Callable<Integer> {
             for (String argument : arguments) {
                 // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
                 boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-                String word = isEscapedFile && !isInProgram.test(expanded) ? argument.substring(1) : argument;
+                String word = isEscapedFile ? argument.substring(1) : argument;
                 new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
             }
             return expanded.toArray(String[]::new);
@@ -3726,15 +3741,33 @@ public class KillNode implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Returns true if all addresses have the form of the lab's nodes. */
-        public static boolean owns(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+        public static boolean isAt(String addresses) {
+            return leadsTo(addresses(), addresses);
         }
 
-        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
-        static boolean isAt(String addresses) {
-            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        /**
+         * This is the one rule for whether addresses belong to a local cluster: one is a node's address, and none is on
+         * another host. Further ports are tolerated, because a list may have been written for more nodes.
+         */
+        public static boolean leadsTo(String nodeAddresses, String addresses) {
+            List<String> nodes = normalize(nodeAddresses);
+            List<String> given = normalize(addresses);
+            return !Collections.disjoint(nodes, given) && hostsOf(nodes).containsAll(hostsOf(given));
+        }
+
+        private static List<String> normalize(String addresses) {
+            String thisMachine = "(?i)^(127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):";
+            return Arrays.stream(addresses.toLowerCase(Locale.ROOT).split("[,\\h]+"))
+                    .filter(address -> !address.isEmpty())
+                    .map(address -> address.replaceFirst("^\\w+://", "").replaceFirst(thisMachine, "localhost:"))
+                    .toList();
+        }
+
+        private static List<String> hostsOf(List<String> addresses) {
+            return addresses.stream()
+                    .map(address -> address.replaceFirst(":\\d+$", ""))
+                    .toList();
         }
 
         static String addresses() {

@@ -29,6 +29,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.NamedCluster;
+import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
@@ -113,6 +114,7 @@ public class Lab implements Callable<Integer> {
     InputStream answers = System.in;
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 
@@ -141,17 +143,19 @@ public class Lab implements Callable<Integer> {
         return newRun(true).run();
     }
 
-    /** The verdict describes a cluster, so the lab tests a local one only if the user hasn't chosen another. */
+    /** The verdict describes a cluster, so an option must not name another one. A variable may be for other work. */
     private void requireIntendedCluster() {
         boolean isLocalChosen = common.isTyped("--data-dir")
                 || (common.isTyped("--runtime") && choice.runtime != KillNode.RuntimeKind.AUTO);
         Optional<NamedCluster> named = NamedCluster.findOtherThanLab(common);
-        if (named.isPresent() && !choice.isExternal() && !isLocalChosen) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    named.get().describe() + ", but the lab would test a local cluster. To test that cluster, add"
-                            + " --runtime external. For a local one, add --runtime embedded, or unset the variable.");
+        if (named.isEmpty() || choice.isExternal() || isLocalChosen) {
+            return;
         }
+
+        String problem =
+                named.get().describe() + ", but the lab tests a local cluster unless you add --runtime external.";
+        Cli.require(!named.get().isTyped(), problem);
+        common.say("Warning: %s", problem);
     }
 
     private LabRun newRun(boolean isWholeCommand) {

@@ -27,6 +27,7 @@ import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
+import java.nio.channels.*;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
@@ -134,6 +135,7 @@ public class PerfTest implements Callable<Integer> {
     Connector connector = new Connector();
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
@@ -2758,6 +2760,9 @@ public class PerfTest implements Callable<Integer> {
         /** Gets the passwords in the file of client properties. */
         Secrets secrets = new Secrets();
 
+        /** Whether another cluster than the one in the user's home has supplied the defaults. */
+        boolean hasDefaults;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -2772,14 +2777,11 @@ public class PerfTest implements Callable<Integer> {
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
-            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
-                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
-            }
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
             }
 
-            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+            if (!hasDefaults) {
                 useLabHome(warnings);
             }
 
@@ -2832,9 +2834,27 @@ public class PerfTest implements Callable<Integer> {
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
         public void announceCluster(Consumer<String> warnings) {
-            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+            if (!hasExplicitAddress() && !LabCluster.isAt(bootstrapServer)) {
                 warnings.accept("Using the cluster at " + bootstrapServer + ".");
             }
+        }
+
+        private void applyDefaults(String nodeAddresses, Path clientFile) {
+            if (hasDefaultAddress()) {
+                bootstrapServer = nodeAddresses;
+            }
+
+            boolean lacksFile = commandConfig == null || Path.of("").equals(commandConfig);
+            if (lacksFile && Files.exists(clientFile) && LabCluster.leadsTo(nodeAddresses, bootstrapServer)) {
+                commandConfig = clientFile;
+            }
+        }
+
+        /** Returns true if nothing has chosen an address yet. Picocli reads a system property like a variable. */
+        public boolean hasDefaultAddress() {
+            String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
+            boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
+            return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
         }
 
         public boolean hasExplicitAddress() {
@@ -2845,14 +2865,12 @@ public class PerfTest implements Callable<Integer> {
             return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        void useLabHome(Consumer<String> warnings) {
-            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
-                commandConfig = LabCluster.CLIENT_FILE;
-            }
-            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+        private void useLabHome(Consumer<String> warnings) {
+            if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
                 warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
                         + " another cluster. Run './jbang cluster status' to find out.");
             }
+            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
@@ -3445,7 +3463,7 @@ public class PerfTest implements Callable<Integer> {
             for (String argument : arguments) {
                 // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
                 boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-                String word = isEscapedFile && !isInProgram.test(expanded) ? argument.substring(1) : argument;
+                String word = isEscapedFile ? argument.substring(1) : argument;
                 new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
             }
             return expanded.toArray(String[]::new);
@@ -3730,15 +3748,33 @@ public class PerfTest implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Returns true if all addresses have the form of the lab's nodes. */
-        public static boolean owns(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+        public static boolean isAt(String addresses) {
+            return leadsTo(addresses(), addresses);
         }
 
-        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
-        static boolean isAt(String addresses) {
-            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        /**
+         * This is the one rule for whether addresses belong to a local cluster: one is a node's address, and none is on
+         * another host. Further ports are tolerated, because a list may have been written for more nodes.
+         */
+        public static boolean leadsTo(String nodeAddresses, String addresses) {
+            List<String> nodes = normalize(nodeAddresses);
+            List<String> given = normalize(addresses);
+            return !Collections.disjoint(nodes, given) && hostsOf(nodes).containsAll(hostsOf(given));
+        }
+
+        private static List<String> normalize(String addresses) {
+            String thisMachine = "(?i)^(127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):";
+            return Arrays.stream(addresses.toLowerCase(Locale.ROOT).split("[,\\h]+"))
+                    .filter(address -> !address.isEmpty())
+                    .map(address -> address.replaceFirst("^\\w+://", "").replaceFirst(thisMachine, "localhost:"))
+                    .toList();
+        }
+
+        private static List<String> hostsOf(List<String> addresses) {
+            return addresses.stream()
+                    .map(address -> address.replaceFirst(":\\d+$", ""))
+                    .toList();
         }
 
         static String addresses() {
@@ -4309,6 +4345,97 @@ public class PerfTest implements Callable<Integer> {
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /**
+     * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
+     * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a channel
+     * does.
+     */
+    public static final class ReleasablePipe extends OutputStream {
+        private static final long MAX_WAIT_NANOS = 3_000_000_000L;
+        private static final long CHECK_INTERVAL_NANOS = 20_000_000;
+
+        private final FileDescriptor descriptor;
+        private volatile FileChannel channel;
+        private volatile boolean isWriting;
+        private volatile boolean isReleased;
+
+        private ReleasablePipe(FileDescriptor descriptor) {
+            this.descriptor = descriptor;
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> Daemons.start("release-pipe", this::releaseIfBlocked)));
+        }
+
+        /** Replaces both streams if stdout is a pipe. Call this before anything else uses them. */
+        public static void install() {
+            if (Output.stdoutType().stream().anyMatch(type -> type == Output.PIPE || type == Output.SOCKET)) {
+                System.setOut(new PrintStream(new ReleasablePipe(FileDescriptor.out)));
+                System.setErr(new PrintStream(new ReleasablePipe(FileDescriptor.err)));
+            }
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        /** An interrupt closes the channel too, but it must not cost any output. */
+        @Override
+        public synchronized void write(byte[] bytes, int start, int length) throws IOException {
+            ByteBuffer remaining = ByteBuffer.wrap(bytes, start, length);
+            boolean wasInterrupted = false;
+            try {
+                while (remaining.hasRemaining() && !isReleased) {
+                    wasInterrupted |= Thread.interrupted();
+                    writeSome(remaining);
+                }
+            } finally {
+                isWriting = false;
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        private void writeSome(ByteBuffer remaining) throws IOException {
+            if (channel == null || !channel.isOpen()) {
+                channel = new FileOutputStream(descriptor) {
+                    @Override
+                    public void close() {
+                        // The descriptor stays open for the next channel.
+                    }
+                }.getChannel();
+            }
+
+            try {
+                isWriting = true;
+                if (channel.write(remaining) == 0) {
+                    LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+                }
+            } catch (ClosedChannelException interruptedOrReleased) {
+                // The buffer's position shows how much has been written.
+            }
+        }
+
+        private void releaseIfBlocked() {
+            long waitedNanos = 0;
+            while (waitedNanos < MAX_WAIT_NANOS) {
+                LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+                waitedNanos += isWriting ? CHECK_INTERVAL_NANOS : 0;
+            }
+
+            // If both streams share the pipe, this warning blocks until stderr is released too.
+            Daemons.start(
+                    "warning",
+                    () -> System.err.println("The rest of the output was dropped, because its reader is too slow."));
+            isReleased = true;
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

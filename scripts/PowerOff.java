@@ -64,9 +64,10 @@ public class PowerOff implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        NamedCluster.findOtherThanLab(common)
+        LocalCluster cluster = new LocalCluster(home.dataDir);
+        NamedCluster.find(common)
                 .filter(named -> named.isTyped() || !common.isTyped("--data-dir"))
-                .ifPresent(new LocalCluster(home.dataDir)::requireNotMistakenFor);
+                .ifPresent(named -> cluster.requireNotMistakenFor(named, common));
 
         PowerCut cut = new PowerCut(home.dataDir, options, common);
         if (undo) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.*;
 import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Printer;
+import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
 
 /**
@@ -46,14 +46,14 @@ public class ResilientConsumer implements Callable<Integer> {
     Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         ResilientConsumer script = new ResilientConsumer();
-        PrintWriter errors = new Printer(err, null).writer;
-        return script.common.run(script, new Printer(out, errors).writer, errors, args);
+        return script.common.run(script, out, err, args);
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
+import java.nio.channels.*;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.security.NoSuchAlgorithmException;
@@ -33,6 +34,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
@@ -177,12 +179,12 @@ public class ResilientProducer implements Callable<Integer> {
     Output output = new Output();
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
     public static int run(PrintWriter out, PrintWriter err, String... args) {
-        PrintWriter errors = new Printer(err, null).writer;
-        return new ResilientProducer().runner().run(new Printer(out, errors).writer, errors, args);
+        return new ResilientProducer().runner().run(out, err, args);
     }
 
     Runner runner() {
@@ -423,18 +425,15 @@ public class ResilientProducer implements Callable<Integer> {
             long limitNanos = pace.duration.toNanos();
             BooleanSupplier isOver = () -> stopping.getCount() == 0 || System.nanoTime() - startNanos >= limitNanos;
 
+            // A pause shifts the schedule, because a burst after it would look like a slow cluster.
+            long pausedNanos = 0;
             while (records < pace.count) {
-                long dueNanos = (long) (records * 1e9 / pace.recordsPerSecond);
+                pausedNanos += awaitListener(isOver);
+                long dueNanos = pausedNanos + (long) (records * 1e9 / pace.recordsPerSecond);
                 long elapsedNanos = System.nanoTime() - startNanos;
                 long sleepNanos = Math.min(dueNanos, limitNanos) - elapsedNanos;
                 if (sleepNanos > 0) {
                     stopping.await(Math.max(sleepNanos, MIN_SLEEP_NANOS), NANOSECONDS);
-                }
-
-                while (!listener.isKeepingUp()) {
-                    if (isOver.getAsBoolean() || stopping.await(TICK_MS, MILLISECONDS)) {
-                        return;
-                    }
                 }
 
                 Lane lane = lanes.get((int) (records % pace.producers));
@@ -451,6 +450,22 @@ public class ResilientProducer implements Callable<Integer> {
                     resendUntilAcknowledged(attempt, isOver);
                 }
             }
+        }
+
+        /** Pauses while the output is behind, and returns the nanoseconds that this took. */
+        private long awaitListener(BooleanSupplier isOver) throws InterruptedException {
+            if (listener.isKeepingUp()) {
+                return 0;
+            }
+
+            long startNanos = System.nanoTime();
+            while (!isOver.getAsBoolean() && !listener.isKeepingUp()) {
+                stopping.await(TICK_MS, MILLISECONDS);
+            }
+            synchronized (this) {
+                gaps.resumed(nowUs());
+            }
+            return System.nanoTime() - startNanos;
         }
 
         private void sendOnce(Attempt attempt) {
@@ -940,6 +955,13 @@ public class ResilientProducer implements Callable<Integer> {
             waitingSinceUs.putIfAbsent(partition, nowUs);
         }
 
+        /** The producer's own pause isn't a gap, unless a record has been waiting for Kafka meanwhile. */
+        void resumed(long nowUs) {
+            if (lastAckUs != 0 && waitingSinceUs.isEmpty()) {
+                lastAckUs = nowUs;
+            }
+        }
+
         /** If an attempt ends without an acknowledgement, its partition keeps waiting. */
         public void unresolved(int partition) {
             inFlight.merge(partition, -1, Integer::sum);
@@ -1272,44 +1294,29 @@ public class ResilientProducer implements Callable<Integer> {
 
     record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
 
-    /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because a disk can be slow. */
+    /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
     public static class Events implements Listener {
         private static final long MIN_STALL_MS = 1_000;
         private static final int MIN_STALL_RECORDS = 3;
 
-        /**
-         * If the disk can't keep up, the producer waits at this backlog, instead of losing events or filling the heap.
-         */
-        static final int MAX_QUEUED_EVENTS = 50_000;
-
         private final Settings settings;
         private final EventSink sink;
-        private final BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-        private final ExecutorService thread = new ThreadPoolExecutor(0, 1, 1, SECONDS, queue);
-        private volatile RuntimeException writeFailure;
+        private final OutputQueue queue = new OutputQueue();
 
         public Events(Settings settings, EventSink sink) {
             this.settings = settings;
             this.sink = sink;
         }
 
-        /** The sink must call this from one thread at a time. A write that fails ends the run. */
+        /** A write that fails ends the run. */
         public void writeLater(Runnable write) {
-            thread.execute(() -> {
-                try {
-                    if (writeFailure == null) {
-                        write.run();
-                    }
-                } catch (RuntimeException e) {
-                    writeFailure = e;
-                }
-            });
+            queue.execute(write);
         }
 
         /** The schedule waits instead of the callbacks, because a blocked callback would distort the latencies. */
         @Override
         public boolean isKeepingUp() {
-            return queue.size() < MAX_QUEUED_EVENTS;
+            return !queue.isFull();
         }
 
         @Override
@@ -1349,7 +1356,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public boolean onProgress(long acknowledged) {
-            return writeFailure == null;
+            return !queue.hasFailed();
         }
 
         @Override
@@ -1359,11 +1366,7 @@ public class ResilientProducer implements Callable<Integer> {
                     "producer",
                     new ProducerEvent("end", id, settings.topic, s.acknowledged, s.failed, s.indeterminate));
 
-            // The queue keeps its order, so this returns after the last write.
-            thread.submit(() -> {}).get();
-            if (writeFailure != null) {
-                throw writeFailure;
-            }
+            queue.awaitWritten();
         }
     }
 
@@ -1387,6 +1390,7 @@ public class ResilientProducer implements Callable<Integer> {
         private volatile Stall currentStall;
         private volatile String reportedState;
         private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
+        private volatile boolean isPipeClosed;
         private boolean hasReportedSlowEvents;
         private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
         private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
@@ -1394,6 +1398,7 @@ public class ResilientProducer implements Callable<Integer> {
         private volatile Result lastError;
         private Reading start;
         private Reading printed;
+        private double sendingSeconds;
 
         private record Reading(long acknowledged, long nanos) {
             double ageSeconds() {
@@ -1406,6 +1411,22 @@ public class ResilientProducer implements Callable<Integer> {
             super(settings, output.json || output.events != null ? output::emit : (type, event) -> {});
             this.clients = clients;
             output.writer = this::writeLater;
+        }
+
+        /** Only the writing thread may check the stream, because that waits for a blocked write. */
+        @Override
+        public void writeLater(Runnable write) {
+            super.writeLater(() -> {
+                write.run();
+                isPipeClosed = output.out.checkError();
+            });
+        }
+
+        @Override
+        public void onEnd(Summary summary) throws Exception {
+            sendingSeconds = start.ageSeconds();
+            printTotal(summary.acknowledged);
+            super.onEnd(summary);
         }
 
         @Override
@@ -1439,7 +1460,8 @@ public class ResilientProducer implements Callable<Integer> {
                         + (producers == 1 ? "" : " of " + result.producer)
                         + (showsPartition ? " (partition " + result.partition + ")" : "");
                 String error = result.error == null ? null : Output.printable(explain(result));
-                output.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + error);
+                writeLater(
+                        () -> output.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + error));
             }
         }
 
@@ -1453,7 +1475,7 @@ public class ResilientProducer implements Callable<Integer> {
             boolean isKeepingUp = super.isKeepingUp();
             if (!isKeepingUp && !hasReportedSlowEvents) {
                 hasReportedSlowEvents = true;
-                output.say("The events can't be written fast enough, so the producer is sending below --rate.");
+                output.say("The output can't be written fast enough, so the producer is sending below --rate.");
             }
             return isKeepingUp;
         }
@@ -1533,27 +1555,26 @@ public class ResilientProducer implements Callable<Integer> {
             if (printed.ageSeconds() >= 1) {
                 printTotal(acknowledged);
             }
-            return super.onProgress(acknowledged) && !output.out.checkError();
+            return super.onProgress(acknowledged) && !isPipeClosed;
         }
 
         private void printTotal(long total) {
             if (!printsEachRecord && total > printed.acknowledged) {
                 long perSecond = Math.round((total - printed.acknowledged) / printed.ageSeconds());
-                output.print("Sent: " + total + " (" + perSecond + " a second)");
+                writeLater(() -> output.print("Sent: " + total + " (" + perSecond + " a second)"));
                 printed = new Reading(total, System.nanoTime());
             }
         }
 
         /** Prints the summary, and fails if every send has failed. */
         void conclude(Summary summary) {
-            printTotal(summary.acknowledged);
             flushStallNotice();
 
             boolean hasResent = summary.sent() > summary.messages;
             String attempts = hasResent ? " (" + countOf(summary.sent(), "attempt") + ")" : "";
             String sent = countOf(summary.messages, "record") + attempts;
             String counts = "Sent %s in %.1f s: %d acknowledged, %d failed, %d indeterminate.";
-            output.say(counts, sent, start.ageSeconds(), summary.acknowledged, summary.failed, summary.indeterminate);
+            output.say(counts, sent, sendingSeconds, summary.acknowledged, summary.failed, summary.indeterminate);
             if (hasResent && summary.failed < summary.sent()) {
                 output.say("The acknowledged attempts include " + countOf(summary.duplicates, "duplicate")
                         + " from resending. Indeterminate attempts and the client's own retries can also create"
@@ -2015,6 +2036,9 @@ public class ResilientProducer implements Callable<Integer> {
         /** Gets the passwords in the file of client properties. */
         Secrets secrets = new Secrets();
 
+        /** Whether another cluster than the one in the user's home has supplied the defaults. */
+        boolean hasDefaults;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -2029,14 +2053,11 @@ public class ResilientProducer implements Callable<Integer> {
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
         public Clients resolve(Consumer<String> warnings) {
             // A shell disables a variable for one command by setting it to an empty string.
-            if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
-                bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
-            }
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
             }
 
-            if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+            if (!hasDefaults) {
                 useLabHome(warnings);
             }
 
@@ -2089,9 +2110,27 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
         public void announceCluster(Consumer<String> warnings) {
-            if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+            if (!hasExplicitAddress() && !LabCluster.isAt(bootstrapServer)) {
                 warnings.accept("Using the cluster at " + bootstrapServer + ".");
             }
+        }
+
+        private void applyDefaults(String nodeAddresses, Path clientFile) {
+            if (hasDefaultAddress()) {
+                bootstrapServer = nodeAddresses;
+            }
+
+            boolean lacksFile = commandConfig == null || Path.of("").equals(commandConfig);
+            if (lacksFile && Files.exists(clientFile) && LabCluster.leadsTo(nodeAddresses, bootstrapServer)) {
+                commandConfig = clientFile;
+            }
+        }
+
+        /** Returns true if nothing has chosen an address yet. Picocli reads a system property like a variable. */
+        public boolean hasDefaultAddress() {
+            String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
+            boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
+            return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
         }
 
         public boolean hasExplicitAddress() {
@@ -2102,14 +2141,12 @@ public class ResilientProducer implements Callable<Integer> {
             return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
         }
 
-        void useLabHome(Consumer<String> warnings) {
-            if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
-                commandConfig = LabCluster.CLIENT_FILE;
-            }
-            if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+        private void useLabHome(Consumer<String> warnings) {
+            if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
                 warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
                         + " another cluster. Run './jbang cluster status' to find out.");
             }
+            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
@@ -2707,7 +2744,7 @@ public class ResilientProducer implements Callable<Integer> {
             for (String argument : arguments) {
                 // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
                 boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-                String word = isEscapedFile && !isInProgram.test(expanded) ? argument.substring(1) : argument;
+                String word = isEscapedFile ? argument.substring(1) : argument;
                 new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
             }
             return expanded.toArray(String[]::new);
@@ -2992,15 +3029,33 @@ public class ResilientProducer implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Returns true if all addresses have the form of the lab's nodes. */
-        public static boolean owns(String addresses) {
-            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+        public static boolean isAt(String addresses) {
+            return leadsTo(addresses(), addresses);
         }
 
-        /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
-        static boolean isAt(String addresses) {
-            return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+        /**
+         * This is the one rule for whether addresses belong to a local cluster: one is a node's address, and none is on
+         * another host. Further ports are tolerated, because a list may have been written for more nodes.
+         */
+        public static boolean leadsTo(String nodeAddresses, String addresses) {
+            List<String> nodes = normalize(nodeAddresses);
+            List<String> given = normalize(addresses);
+            return !Collections.disjoint(nodes, given) && hostsOf(nodes).containsAll(hostsOf(given));
+        }
+
+        private static List<String> normalize(String addresses) {
+            String thisMachine = "(?i)^(127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):";
+            return Arrays.stream(addresses.toLowerCase(Locale.ROOT).split("[,\\h]+"))
+                    .filter(address -> !address.isEmpty())
+                    .map(address -> address.replaceFirst("^\\w+://", "").replaceFirst(thisMachine, "localhost:"))
+                    .toList();
+        }
+
+        private static List<String> hostsOf(List<String> addresses) {
+            return addresses.stream()
+                    .map(address -> address.replaceFirst(":\\d+$", ""))
+                    .toList();
         }
 
         static String addresses() {
@@ -3418,6 +3473,48 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /**
+     * Writes in order on its own thread, so that a slow reader or disk doesn't distort a measurement. Nothing is dropped,
+     * so the caller must slow down while the queue is full.
+     */
+    public static final class OutputQueue implements Executor {
+        public static final int CAPACITY = 20_000;
+
+        private final BlockingQueue<Runnable> writes = new LinkedBlockingQueue<>();
+        private final Executor thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, writes);
+        private volatile RuntimeException failure;
+
+        /** This never blocks. After a write has failed, the later ones are skipped. */
+        @Override
+        public synchronized void execute(Runnable write) {
+            thread.execute(() -> {
+                try {
+                    if (failure == null) {
+                        write.run();
+                    }
+                } catch (RuntimeException e) {
+                    failure = e;
+                }
+            });
+        }
+
+        public boolean isFull() {
+            return writes.size() >= CAPACITY;
+        }
+
+        public boolean hasFailed() {
+            return failure != null;
+        }
+
+        /** Waits for all writes, and throws the failure of one. After Ctrl-C, {@link ReleasablePipe} ends this wait. */
+        public void awaitWritten() {
+            CompletableFuture.runAsync(() -> {}, thread).join();
+            if (failure != null) {
+                throw failure;
+            }
+        }
+    }
+
+    /**
      * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
      * from the rules in this record.
      *
@@ -3570,109 +3667,93 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /**
-     * Prints on its own thread. An unread pipe blocks its writer, and a script that measures would mistake that for an
-     * outage. If too many lines are waiting, further lines are dropped, unless they are events.
+     * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
+     * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a channel
+     * does.
      */
-    public static final class Printer extends Writer {
-        private static final int MAX_WAITING_LINES = 10_000;
-        private static final long FLUSH_TIMEOUT_NANOS = 2_000_000_000;
+    public static final class ReleasablePipe extends OutputStream {
+        private static final long MAX_WAIT_NANOS = 3_000_000_000L;
+        private static final long CHECK_INTERVAL_NANOS = 20_000_000;
 
-        public final PrintWriter writer = new QueueingWriter();
+        private final FileDescriptor descriptor;
+        private volatile FileChannel channel;
+        private volatile boolean isWriting;
+        private volatile boolean isReleased;
 
-        private final Queue<String> lines = new ArrayDeque<>();
-        private final StringBuilder partialLine = new StringBuilder();
-        private final PrintWriter stream;
-        private final PrintWriter warnings;
-        private long dropped;
-        private volatile boolean isClosed;
-
-        /** @param warnings receives the number of dropped lines, or is null if this printer prints the warnings */
-        public Printer(PrintWriter stream, PrintWriter warnings) {
-            this.stream = stream;
-            this.warnings = warnings;
-            Thread thread = new Thread(this::print, "printer");
-            thread.setDaemon(true);
-            thread.start();
+        private ReleasablePipe(FileDescriptor descriptor) {
+            this.descriptor = descriptor;
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> Daemons.start("release-pipe", this::releaseIfBlocked)));
         }
 
-        /** Like a {@link StandardStream}, this writer reports whether its destination is a terminal. */
-        private final class QueueingWriter extends PrintWriter implements BooleanSupplier {
-            QueueingWriter() {
-                super(Printer.this);
-            }
-
-            @Override
-            public boolean checkError() {
-                return isClosed; // This doesn't call flush(), which would wait.
-            }
-
-            @Override
-            public boolean getAsBoolean() {
-                return StandardStream.isTerminal(stream);
+        /** Replaces both streams if stdout is a pipe. Call this before anything else uses them. */
+        public static void install() {
+            if (Output.stdoutType().stream().anyMatch(type -> type == Output.PIPE || type == Output.SOCKET)) {
+                System.setOut(new PrintStream(new ReleasablePipe(FileDescriptor.out)));
+                System.setErr(new PrintStream(new ReleasablePipe(FileDescriptor.err)));
             }
         }
 
-        private void print() {
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        /** An interrupt closes the channel too, but it must not cost any output. */
+        @Override
+        public synchronized void write(byte[] bytes, int start, int length) throws IOException {
+            ByteBuffer remaining = ByteBuffer.wrap(bytes, start, length);
+            boolean wasInterrupted = false;
             try {
-                while (true) {
-                    stream.print(next());
-                    isClosed = stream.checkError();
-                    printed();
+                while (remaining.hasRemaining() && !isReleased) {
+                    wasInterrupted |= Thread.interrupted();
+                    writeSome(remaining);
                 }
-            } catch (InterruptedException e) {
-                // The thread is private, so it is never interrupted.
+            } finally {
+                isWriting = false;
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
             }
         }
 
-        private synchronized String next() throws InterruptedException {
-            while (lines.isEmpty()) {
-                wait();
-            }
-            return lines.element();
-        }
-
-        private synchronized void printed() {
-            lines.remove();
-            notifyAll();
-        }
-
-        @Override
-        public synchronized void write(char[] text, int from, int length) {
-            partialLine.append(text, from, length);
-            if (partialLine.charAt(partialLine.length() - 1) != '\n') {
-                return;
+        private void writeSome(ByteBuffer remaining) throws IOException {
+            if (channel == null || !channel.isOpen()) {
+                channel = new FileOutputStream(descriptor) {
+                    @Override
+                    public void close() {
+                        // The descriptor stays open for the next channel.
+                    }
+                }.getChannel();
             }
 
-            if (lines.size() < MAX_WAITING_LINES || partialLine.charAt(0) == '{') {
-                lines.add(partialLine.toString());
-            } else {
-                dropped++;
-            }
-            partialLine.setLength(0);
-            notifyAll();
-        }
-
-        @Override
-        public synchronized void flush() {
-            long deadlineNanos = System.nanoTime() + FLUSH_TIMEOUT_NANOS;
             try {
-                while (!lines.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
-                    TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+                isWriting = true;
+                if (channel.write(remaining) == 0) {
+                    LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
                 }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-
-            long unread = dropped + lines.size();
-            if (unread > 0 && warnings != null) {
-                String count = unread == 1 ? "1 line was" : unread + " lines were";
-                warnings.println(count + " dropped because the output wasn't read fast enough.");
+            } catch (ClosedChannelException interruptedOrReleased) {
+                // The buffer's position shows how much has been written.
             }
         }
 
-        @Override
-        public void close() {
-            flush();
+        private void releaseIfBlocked() {
+            long waitedNanos = 0;
+            while (waitedNanos < MAX_WAIT_NANOS) {
+                LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+                waitedNanos += isWriting ? CHECK_INTERVAL_NANOS : 0;
+            }
+
+            // If both streams share the pipe, this warning blocks until stderr is released too.
+            Daemons.start(
+                    "warning",
+                    () -> System.err.println("The rest of the output was dropped, because its reader is too slow."));
+            isReleased = true;
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

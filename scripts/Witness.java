@@ -51,6 +51,8 @@ import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
@@ -151,6 +153,7 @@ public class Witness implements Callable<Integer> {
     private boolean isLedgerDisposable;
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
@@ -162,6 +165,15 @@ public class Witness implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        OutputQueue events = WitnessLedger.queueEvents(common);
+        try {
+            return witness();
+        } finally {
+            events.awaitWritten();
+        }
+    }
+
+    private int witness() throws Exception {
         boolean runsProgram = listen == null;
         Cli.require(
                 command.isEmpty() != runsProgram,
@@ -447,7 +459,7 @@ public class Witness implements Callable<Integer> {
     /** Returns the options that connect another script to the same cluster, each followed by a space. */
     private String connectionArguments() {
         String arguments = "";
-        if (!common.options.bootstrapServer.equals(Cli.Common.LAB_NODES)) {
+        if (!common.options.hasDefaultAddress()) {
             arguments += "-b " + common.options.bootstrapServer + " ";
         }
         if (common.options.commandConfig != null) {

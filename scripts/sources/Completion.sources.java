@@ -6,9 +6,9 @@
 //SOURCES Witness.sources.java
 //SOURCES Grade.sources.java
 //SOURCES CheckDelivery.sources.java
+//SOURCES Health.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
-//SOURCES Health.sources.java
 //SOURCES CheckTopic.sources.java
 //SOURCES ConsumerPerf.sources.java
 //SOURCES CompareSettings.sources.java

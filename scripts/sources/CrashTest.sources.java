@@ -10,6 +10,7 @@
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/DumpSignals.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/crashtest/app/Launch.java

@@ -1,7 +1,7 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES Report.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
-//SOURCES RunLock.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java
@@ -9,7 +9,6 @@
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
-//SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/events/LeaderEvent.java

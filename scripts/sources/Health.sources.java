@@ -1,8 +1,7 @@
 // Generated for scripts/Health.java by './jbang format'. Do not edit.
-//SOURCES RunLock.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
-//SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/health/AdviceTable.java
 //SOURCES ../lib/cluster/health/BlockedTopic.java
 //SOURCES ../lib/cluster/health/BrokerProbe.java
@@ -37,10 +36,8 @@
 //SOURCES ../lib/core/cli/MinIsrCap.java
 //SOURCES ../lib/core/cli/MinIsrs.java
 //SOURCES ../lib/core/cli/NetworkClients.java
-//SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/PartitionReplicas.java
 //SOURCES ../lib/core/cli/PartitionState.java
 //SOURCES ../lib/core/cli/Reassignments.java
-//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/Voters.java
 //SOURCES ../lib/core/events/EventFields.java

@@ -20,10 +20,10 @@
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Jvm.java
-//SOURCES ../lib/core/cli/Printer.java
+//SOURCES ../lib/core/cli/OutputQueue.java
+//SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
-//SOURCES ../lib/core/events/EventWriter.java
 //SOURCES ../lib/core/events/MemberEvent.java
 //SOURCES ../lib/core/util/OffsetRanges.java

@@ -16,7 +16,6 @@
 //SOURCES ../lib/checks/reported/ReportedRecords.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
-//SOURCES ../lib/core/events/EventWriter.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java

@@ -25,6 +25,7 @@
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java

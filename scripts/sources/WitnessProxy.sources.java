@@ -35,6 +35,7 @@
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
+//SOURCES ../lib/core/cli/OutputQueue.java
 //SOURCES ../lib/core/events/AckEvent.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java

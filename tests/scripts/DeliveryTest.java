@@ -15,7 +15,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.PrinterTest;
 import support.Golden;
 import support.Terminal;
 import support.TestCluster;
@@ -306,12 +305,20 @@ class DeliveryTest extends DeliveryFixture {
         Path events = written.resolveSibling("events.jsonl");
         String line = "--topic " + TOPIC + " --rate 200 --count 400 --ledger " + written + " --events " + events;
         StringWriter err = new StringWriter();
-        PrintWriter unread = new PrintWriter(new PrinterTest.Unread());
+        StringWriter out = new StringWriter() {
+            @Override
+            public void write(String text, int start, int length) {
+                assertDoesNotThrow(() -> TestCluster.await(
+                        "the end of the ledger", () -> Files.readString(written).contains("\"end\":true")));
+                super.write(text, start, length);
+            }
+        };
+        PrintWriter unread = new PrintWriter(out);
         int code = assertTimeoutPreemptively(
                 Duration.ofSeconds(60), () -> ResilientProducer.run(unread, new PrintWriter(err), line.split(" ")));
         assertEquals(0, code, "" + err);
         assertTrue(err.toString().contains("400 acknowledged, 0 failed, 0 indeterminate"), "" + err);
-        assertTrue(err.toString().contains("400 lines were dropped"), "" + err);
+        assertEquals(400, out.toString().lines().count());
         assertFalse(Files.readString(events).contains("\"type\":\"stall\""), "" + err);
         assertEquals(latencies(written, "\"offset\""), latencies(events, "\"type\":\"ack\""));
     }

@@ -79,12 +79,12 @@ class IntendedClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"KAFKA_BOOTSTRAP", "KAFKA_COMMAND_CONFIG"})
-    void theLabRefusesAndCrashTestWarnsIfAVariableNamesACluster(String variable) throws Exception {
+    void theLabAndCrashTestWarnIfAVariableNamesACluster(String variable) throws Exception {
         name(variable, "localhost:1");
         String named = variable + " names the cluster at localhost:1";
 
         String lab = TestCluster.run(Lab::run, "--scenario=no-such-file").err();
-        assertTrue(lab.startsWith(named), lab);
+        assertTrue(lab.startsWith("Warning: " + named) && lab.contains("no-such-file"), lab);
 
         String embedded = TestCluster.run(Lab::run, "--scenario=no-such-file", "--runtime=embedded")
                 .err();
@@ -127,6 +127,44 @@ class IntendedClusterTest {
                 .exits(Cli.UNREACHABLE)
                 .err();
         assertTrue(err.contains("Kafka at localhost:1 "), err);
+    }
+
+    @Test
+    void aMisspelledDataDirectoryDoesNotLeadToAnotherCluster() throws Exception {
+        name("KAFKA_BOOTSTRAP", "localhost:1");
+        String option = "--data-dir=" + directory.resolve("misspelled");
+
+        for (TestCluster.Run run : List.of(
+                TestCluster.run(Health::run, option),
+                TestCluster.run(CheckReplicas::run, option),
+                TestCluster.run(Dashboard::run, option))) {
+            assertTrue(run.exits(Cli.UNREACHABLE).err().contains("no cluster in " + directory), run.err());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1:1, true", "'[::1]:2, localhost:3', true", "localhost:3, false", "'localhost:1,b:2', false"})
+    void aLocalClustersSettingsApplyToEverySpellingOfItsAddress(String address, boolean isLocal) throws Exception {
+        Path file = Files.writeString(directory.resolve("client.properties"), "security.protocol=SSL");
+        Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of("-b", address));
+
+        common.options.useLocalCluster("localhost:1,localhost:2", file);
+        assertEquals(isLocal ? "SSL" : "PLAINTEXT", common.protocol());
+        assertEquals(address, common.clients().addresses());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n"})
+    void aLargeFileThatIsNotAScenarioGetsAShortError(String separator) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("wrong.json"), ("{\"topic\":\"orders\"}" + separator).repeat(100_000));
+
+        String err = TestCluster.run(Lab::run, "--runtime=embedded", "--scenario=" + file)
+                .exits(Cli.USAGE)
+                .err();
+        assertTrue(
+                err.contains("isn't a scenario keyword") && err.length() < 5_000, () -> err.length() + " characters");
+        assertEquals(!separator.isEmpty(), err.contains("The rest of the file wasn't read."));
     }
 
     @Test

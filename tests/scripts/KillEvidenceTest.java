@@ -97,7 +97,7 @@ class KillEvidenceTest {
         String command = "touch " + started + "; until [ -e " + done + " ]; do sleep 0.05; done";
         var access = new KillNode.Access(KillNode.RuntimeKind.EXTERNAL, directory, command, null);
         var fault = new KillNode.Fault(List.of("" + node), KillNode.Mode.KILL, true, timeout);
-        return access.open(TestCluster.PATIENCE, file -> brokers.clients(KillNode.Clients::new))
+        return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, () -> brokers.clients(KillNode.Clients::new))
                 .inject(fault, new KillNode.Listener() {})
                 .done()
                 .get(0)

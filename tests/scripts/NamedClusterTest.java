@@ -9,7 +9,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.NamedCluster;
 import support.TestCluster;
 import toolkit.CommandTable;
 import toolkit.ContractTest;
@@ -70,13 +70,21 @@ class NamedClusterTest {
                 "",
                 "localhost:29192,broker1:9092",
                 "localhost:29192,broker1:9092",
+                "localhost:29092",
+                "localhost:29092",
+                "PLAINTEXT://LOCALHOST:29292",
+                "",
                 "broker1:29192",
                 "broker1:29192");
         addresses.forEach((address, other) -> {
             System.setProperty(VARIABLE, address);
             Cluster script = new Cluster();
             script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("status"));
-            assertEquals(other, Cli.clusterOfEnvironment(script.common.spec));
+            assertEquals(
+                    other,
+                    NamedCluster.findOtherThanLab(script.common)
+                            .map(NamedCluster::addresses)
+                            .orElse(""));
         });
     }
 }

@@ -258,13 +258,30 @@ class ResilientSenderTest {
         };
         AtomicInteger written = new AtomicInteger();
         events.writeLater(disk::join);
-        for (int i = 0; i < ResilientProducer.Events.MAX_QUEUED_EVENTS; i++) {
+        for (int i = 0; i < ResilientProducer.OutputQueue.CAPACITY; i++) {
             events.writeLater(written::incrementAndGet);
         }
 
         assertEquals(
                 0, send(settings, events, new ScriptedProducer(new Response[0])).sent());
-        assertEquals(ResilientProducer.Events.MAX_QUEUED_EVENTS, written.get());
+        assertEquals(ResilientProducer.OutputQueue.CAPACITY, written.get());
+    }
+
+    @Test
+    void aPauseForTheReaderIsAGapOnlyIfARecordWasWaiting() {
+        var gaps = new ResilientProducer.Gaps();
+        gaps.sent(0, 1_000);
+        gaps.acknowledged(0, 2_000);
+
+        gaps.resumed(60_000_000);
+        gaps.sent(0, 60_000_000);
+        assertEquals(
+                Duration.ofMillis(1), gaps.acknowledged(0, 60_001_000).get(0).length());
+
+        gaps.sent(0, 60_001_000);
+        gaps.resumed(90_000_000);
+        assertEquals(
+                Duration.ofSeconds(30), gaps.acknowledged(0, 90_001_000).get(0).length());
     }
 
     private Report report() {

@@ -14,9 +14,9 @@ import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Failures;
+import scripts.lib.core.cli.OutputQueue;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
-import scripts.lib.core.events.EventWriter;
 
 /** A consumer group that processes a topic through failures: starts the members, and follows what they report. */
 public final class ProcessingGroup {
@@ -25,7 +25,8 @@ public final class ProcessingGroup {
     private static final long PRINT_NANOS = 100_000_000;
 
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private final EventWriter events = new EventWriter();
+    private final OutputQueue events = new OutputQueue();
+    private volatile boolean hasWaitedForOutput;
     private volatile Throwable failure;
     private volatile boolean leaving;
     private boolean interrupted;
@@ -65,7 +66,7 @@ public final class ProcessingGroup {
     /** Processes until --duration, {@link #stop()}, an interrupt or the condition; then the members leave. */
     public Summary consume() throws Exception {
         requireValidOptions();
-        common.writer = events;
+        common.writer = events.withBackpressure(this::onSlowOutput);
         Consumer<Map<String, Object>> listener = common.listener;
         common.listener = event -> {
             report(new Event(event));
@@ -85,8 +86,9 @@ public final class ProcessingGroup {
                 interrupted = true;
             } finally {
                 leaving = true;
+                events.liftLimit();
                 run.leaveAll();
-                events.await();
+                events.awaitWritten();
             }
             if (failure instanceof Exception e) throw e;
             if (failure != null) throw new ExecutionException(failure);
@@ -269,17 +271,25 @@ public final class ProcessingGroup {
 
     /** Is one member, until the one who started it closes the standard input. */
     private void runAsMember() throws Exception {
-        common.writer = events;
+        common.writer = events.withBackpressure(this::onSlowOutput);
         GroupMember self = newMember(options.member);
         MemberProcess.obeyParent(self);
         self.run();
-        events.await();
+        events.awaitWritten();
     }
 
     // ---- What they report ----
 
+    private void onSlowOutput() {
+        hasWaitedForOutput = true;
+        common.sayOnce("The output can't be written fast enough, so the members are waiting for it.");
+    }
+
     private void emit(String type, EventFields fields) {
         common.emit(type, fields.toArray());
+        if (events.hasFailed()) {
+            stop();
+        }
     }
 
     /** Takes an event of a member in another process. */
@@ -311,7 +321,9 @@ public final class ProcessingGroup {
             common.out.println("Processed: " + processed.count());
             printedNanos = System.nanoTime();
         }
-        if (common.out.checkError() || events.hasFailed()) stop();
+        if (common.out.checkError()) {
+            stop();
+        }
     }
 
     // ---- The end ----
@@ -345,7 +357,9 @@ public final class ProcessingGroup {
                 .collect(Collectors.joining(", then for "));
         common.say("Some partitions had no owner for %s.", times.isEmpty() ? "the entire run" : times);
         GroupHistory.Wait stall = s.history.longestWait();
-        if (stall != null) {
+        if (hasWaitedForOutput) {
+            common.say("The longest stall is unknown, because the members had to wait for the output.");
+        } else if (stall != null) {
             int partition = stall.endedBy().partition().partition();
             Instant from = Event.instant(stall.fromMicros());
             common.say(

@@ -19,6 +19,7 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.OutputQueue;
 import scripts.lib.core.events.AckEvent;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
@@ -116,6 +117,14 @@ public final class WitnessLedger implements Closeable {
             transaction.onSend(client, batch);
         }
         return new InFlightBatch(producer, producer.onSend(batch, clockUs.getAsLong()), transaction);
+    }
+
+    /** Keeps a slow reader of the events from delaying the clients, until the returned queue is full. */
+    public static OutputQueue queueEvents(Cli.Common common) {
+        OutputQueue events = new OutputQueue();
+        common.writer = events.withBackpressure(() -> common.sayOnce("The events can't be written fast enough, so the"
+                + " proxy is delaying its clients. Their latencies and stalls include that delay."));
+        return events;
     }
 
     private WitnessedProducer addProducer(Client client, Batch firstBatch) {

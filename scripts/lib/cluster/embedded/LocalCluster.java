@@ -283,13 +283,35 @@ public final class LocalCluster {
                 .findFirst();
     }
 
-    /** Refuses to change this cluster if the user has named another one. */
-    public void requireNotMistakenFor(NamedCluster named) {
-        if (exists() && !named.isAmong(shape().bootstrap())) {
-            throw new Cli.Exit(
-                    Cli.REFUSED,
-                    named.describe() + ", but this command works only on the local cluster in " + dataDir + ". To use"
-                            + " that one, " + (named.isTyped() ? "remove the option." : "unset the variable."));
+    /** Refuses to change this cluster if an option names another one. A variable may be meant for other work. */
+    public void requireNotMistakenFor(NamedCluster named, Cli.Common common) {
+        if (!exists() || named.leadsTo(shape().bootstrap())) {
+            return;
+        }
+
+        String problem = named.describe() + ", but this command works only on the local cluster in " + dataDir + ".";
+        if (named.isTyped()) {
+            throw new Cli.Exit(Cli.REFUSED, problem + " To use that one, remove the option.");
+        }
+        common.say("Warning: %s", problem);
+    }
+
+    /** Makes a command that also accepts an address use the cluster in --data-dir, unless the user has typed one. */
+    public static void connectIfTyped(Path dataDir, Cli.Common common) throws IOException {
+        if (!common.isTyped("--data-dir")
+                || NamedCluster.find(common).filter(NamedCluster::isTyped).isPresent()) {
+            return;
+        }
+
+        LocalCluster cluster = new LocalCluster(dataDir);
+        Path clientFile = dataDir.resolve("client.properties");
+        boolean hasOwnSettings = common.isTyped("--command-config");
+        if (Files.exists(clientFile) && !hasOwnSettings) {
+            common.options.commandConfig = clientFile;
+        } else if (cluster.exists()) {
+            common.useOnly(cluster.shape().bootstrap(), hasOwnSettings ? common.options.commandConfig : null);
+        } else {
+            throw new Cli.Exit(Cli.UNREACHABLE, "There is no cluster in " + dataDir + ". Check --data-dir.");
         }
     }
 

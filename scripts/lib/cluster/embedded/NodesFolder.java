@@ -2,12 +2,10 @@
 
 package scripts.lib.cluster.embedded;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Invocation;
 
@@ -21,22 +19,6 @@ public final class NodesFolder {
                     + " ~/.kraft-lab/cluster if that variable isn't set).",
             defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
     public Path dataDir;
-
-    /** Makes a command that also accepts an address use the cluster in --data-dir, unless the user has typed one. */
-    public void connectIfTyped(Cli.Common common) {
-        Path clientFile = dataDir.resolve("client.properties");
-        boolean hasAddress = common.isTyped("-b") || common.isTyped("--command-config");
-        if (!common.isTyped("--data-dir") || hasAddress) {
-            return;
-        }
-
-        // A cluster needs no client properties if it has the default ports.
-        if (Files.exists(clientFile)) {
-            common.options.commandConfig = clientFile;
-        } else if (Files.exists(dataDir.resolve("cluster.json"))) {
-            common.useOnly(Cli.Common.LAB_NODES, null);
-        }
-    }
 
     public static Path defaultDataDir() {
         String home = System.getenv().getOrDefault("KRAFT_LAB_HOME", usualHome().toString());

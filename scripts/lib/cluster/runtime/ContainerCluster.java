@@ -240,7 +240,7 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     @Override
-    protected KillNode.Access access() {
+    public KillNode.Access access() {
         return new KillNode.Access(KillNode.RuntimeKind.DOCKER, NodesFolder.defaultDataDir(), null, null);
     }
 

@@ -225,7 +225,7 @@ public abstract class ExperimentCluster {
     public void leave() throws Exception {}
 
     /** Returns how kill-node reaches the nodes. It treats any cluster with a command as an external one. */
-    protected KillNode.Access access() {
+    public KillNode.Access access() {
         return isExternal()
                 ? new KillNode.Access(settings.runtime, settings.dataDir, settings.killCommand, settings.startCommand)
                 : new KillNode.Access(settings.runtime, settings.dataDir, null, null);

@@ -19,10 +19,8 @@ public final class NodeControl {
     /** If the nodes are local, the command's other clients connect to them from now on. */
     public NodeControl(KillNode.Access access, Cli.Common common) throws Exception {
         this.common = common;
-        injector = Standalone.call(() -> access.open(common.options.timeout, localFile -> {
-            localFile.ifPresent(common.options::useUnlessClusterIsNamed);
-            return common.clients(KillNode.Clients::new);
-        }));
+        injector = Standalone.call(() -> access.open(
+                common.options.timeout, common.options::useLocalCluster, () -> common.clients(KillNode.Clients::new)));
         if (!access.isExternal()) {
             common.useOnly(injector.addresses(), common.options.commandConfig);
         }

@@ -44,7 +44,6 @@ public class Cli extends ExitCodes {
 
         public CapturedLogs logs = new CapturedLogs(this);
 
-        private boolean isClusterFixed;
         private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
 
@@ -52,13 +51,6 @@ public class Cli extends ExitCodes {
             @Override
             public boolean hasExplicitAddress() {
                 return isAddressFromCaller || isTyped("-b");
-            }
-
-            @Override
-            void useLabHome(Consumer<String> warnings) {
-                if (!isClusterFixed) {
-                    super.useLabHome(warnings);
-                }
             }
 
             @Override
@@ -123,7 +115,7 @@ public class Cli extends ExitCodes {
             step.options.timeout = options.timeout;
             step.options.secrets = secrets;
             step.isAddressFromCaller = options.hasExplicitAddress();
-            step.isClusterFixed = isClusterFixed;
+            step.options.hasDefaults = options.hasDefaults;
             return step;
         }
 
@@ -155,7 +147,7 @@ public class Cli extends ExitCodes {
         public void useOnly(String addresses, Path settings) {
             connectTo(addresses);
             options.commandConfig = settings;
-            isClusterFixed = true;
+            options.hasDefaults = true;
         }
 
         /** Returns the exit code and the message for an exception, which may come from a standalone script. */
@@ -278,12 +270,6 @@ public class Cli extends ExitCodes {
 
     public static String timestamp() {
         return Output.timestamp(Instant.now());
-    }
-
-    /** Returns the cluster that $KAFKA_BOOTSTRAP names, or "" without one or if it is the lab. */
-    public static String clusterOfEnvironment(CommandLine.Model.CommandSpec spec) {
-        String chosen = spec.findOption("-b").defaultValue();
-        return LabCluster.owns(chosen) ? "" : chosen;
     }
 
     /** Returns the secrets of a library command, for one of its other mixins. */

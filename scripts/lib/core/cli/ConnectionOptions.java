@@ -49,6 +49,9 @@ public class ConnectionOptions {
     /** Gets the passwords in the file of client properties. */
     Secrets secrets = new Secrets();
 
+    /** Whether another cluster than the one in the user's home has supplied the defaults. */
+    boolean hasDefaults;
+
     /** Whether a property on the command line has replaced the address. */
     private boolean isAddressOverridden;
 
@@ -63,14 +66,11 @@ public class ConnectionOptions {
     /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
     public Clients resolve(Consumer<String> warnings) {
         // A shell disables a variable for one command by setting it to an empty string.
-        if (bootstrapServer.isEmpty() && !hasExplicitAddress()) {
-            bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
-        }
         if (Path.of("").equals(commandConfig)) {
             commandConfig = null;
         }
 
-        if (bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+        if (!hasDefaults) {
             useLabHome(warnings);
         }
 
@@ -122,15 +122,33 @@ public class ConnectionOptions {
 
     /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
     public void announceCluster(Consumer<String> warnings) {
-        if (!hasExplicitAddress() && !LabCluster.owns(bootstrapServer)) {
+        if (!hasExplicitAddress() && !LabCluster.isAt(bootstrapServer)) {
             warnings.accept("Using the cluster at " + bootstrapServer + ".");
         }
     }
 
-    public void useUnlessClusterIsNamed(Path clientFile) {
-        if (commandConfig == null && bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES)) {
+    /** Supplies the addresses if the user has named none, and the file if the addresses lead to these nodes. */
+    public void useLocalCluster(String nodeAddresses, Path clientFile) {
+        hasDefaults = true;
+        applyDefaults(nodeAddresses, clientFile);
+    }
+
+    private void applyDefaults(String nodeAddresses, Path clientFile) {
+        if (hasDefaultAddress()) {
+            bootstrapServer = nodeAddresses;
+        }
+
+        boolean lacksFile = commandConfig == null || Path.of("").equals(commandConfig);
+        if (lacksFile && Files.exists(clientFile) && LabCluster.leadsTo(nodeAddresses, bootstrapServer)) {
             commandConfig = clientFile;
         }
+    }
+
+    /** Returns true if nothing has chosen an address yet. Picocli reads a system property like a variable. */
+    public boolean hasDefaultAddress() {
+        String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
+        boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
+        return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
     }
 
     public boolean hasExplicitAddress() {
@@ -141,14 +159,12 @@ public class ConnectionOptions {
         return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
     }
 
-    void useLabHome(Consumer<String> warnings) {
-        if (commandConfig == null && Files.exists(LabCluster.CLIENT_FILE)) {
-            commandConfig = LabCluster.CLIENT_FILE;
-        }
-        if (!hasExplicitAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
+    private void useLabHome(Consumer<String> warnings) {
+        if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
             warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
                     + " another cluster. Run './jbang cluster status' to find out.");
         }
+        applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
     }
 
     /** Kafka's config providers replace placeholders such as ${env:NAME}. */

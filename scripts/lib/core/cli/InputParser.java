@@ -81,7 +81,7 @@ public final class InputParser {
         for (String argument : arguments) {
             // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
             boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-            String word = isEscapedFile && !isInProgram.test(expanded) ? argument.substring(1) : argument;
+            String word = isEscapedFile ? argument.substring(1) : argument;
             new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
         }
         return expanded.toArray(String[]::new);

@@ -13,15 +13,33 @@ public final class LabCluster {
     static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
     private static final int PROBE_TIMEOUT_MS = 1_000;
 
-    /** Returns true if all addresses have the form of the lab's nodes. */
-    public static boolean owns(String addresses) {
-        String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
-        return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+    /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+    public static boolean isAt(String addresses) {
+        return leadsTo(addresses(), addresses);
     }
 
-    /** Unlike {@link #owns}, this also recognizes the lab's cluster on other ports than the default ones. */
-    static boolean isAt(String addresses) {
-        return owns(addresses) || List.of(addresses().split(",")).containsAll(List.of(addresses.split(",")));
+    /**
+     * This is the one rule for whether addresses belong to a local cluster: one is a node's address, and none is on
+     * another host. Further ports are tolerated, because a list may have been written for more nodes.
+     */
+    public static boolean leadsTo(String nodeAddresses, String addresses) {
+        List<String> nodes = normalize(nodeAddresses);
+        List<String> given = normalize(addresses);
+        return !Collections.disjoint(nodes, given) && hostsOf(nodes).containsAll(hostsOf(given));
+    }
+
+    private static List<String> normalize(String addresses) {
+        String thisMachine = "(?i)^(127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):";
+        return Arrays.stream(addresses.toLowerCase(Locale.ROOT).split("[,\\h]+"))
+                .filter(address -> !address.isEmpty())
+                .map(address -> address.replaceFirst("^\\w+://", "").replaceFirst(thisMachine, "localhost:"))
+                .toList();
+    }
+
+    private static List<String> hostsOf(List<String> addresses) {
+        return addresses.stream()
+                .map(address -> address.replaceFirst(":\\d+$", ""))
+                .toList();
     }
 
     static String addresses() {

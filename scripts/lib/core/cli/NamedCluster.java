@@ -1,8 +1,6 @@
 package scripts.lib.core.cli;
 
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,7 +25,7 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
         }
 
         return Optional.of(options.bootstrapServer)
-                .filter(addresses -> !addresses.isEmpty() && !addresses.equals(LabCluster.DEFAULT_ADDRESSES))
+                .filter(addresses -> !options.hasDefaultAddress())
                 .map(addresses -> new NamedCluster(addresses, "KAFKA_BOOTSTRAP", false));
     }
 
@@ -57,10 +55,8 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
         }
     }
 
-    /** Returns true if the cluster has one of these addresses. */
-    public boolean isAmong(String otherAddresses) {
-        List<String> own = List.of(addresses.replace("127.0.0.1", "localhost").split("[,\\s]+"));
-        return !Collections.disjoint(own, List.of(otherAddresses.split(",")));
+    public boolean leadsTo(String nodeAddresses) {
+        return LabCluster.leadsTo(nodeAddresses, addresses);
     }
 
     public String describe() {

@@ -67,6 +67,12 @@ public class LabJournal implements Closeable {
     /** The command that the journal's own events name. */
     public String source = "lab";
 
+    /** The cluster that the run tests. It is known once the cluster is up. */
+    public Optional<TestedCluster> cluster = Optional.empty();
+
+    /** The runtime is a value of --runtime. */
+    public record TestedCluster(String runtime, String addresses) {}
+
     /** The cluster's timeouts. They are known only if this run started the cluster. */
     public Optional<Timeouts> timeouts = Optional.empty();
 

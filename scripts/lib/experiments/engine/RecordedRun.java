@@ -3,6 +3,7 @@ package scripts.lib.experiments.engine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -178,6 +179,8 @@ public abstract class RecordedRun implements Experiment {
         journal.ask("boot.question");
         cluster.up(journal::line);
         cluster.askRoles();
+        String runtime = cluster.access().kind().name().toLowerCase(Locale.ROOT);
+        journal.cluster = Optional.of(new LabJournal.TestedCluster(runtime, cluster.common.options.bootstrapServer));
         onClusterUp();
 
         rig.watch().start(rig.faults()::broken, this::onNodeEnded, background);

@@ -98,6 +98,8 @@ public abstract class RunVerdict {
             json.with("details", end.details());
         }
         journal.identity.addTo(json);
+        journal.cluster.ifPresent(
+                tested -> json.with("runtime", tested.runtime()).with("bootstrap", tested.addresses()));
         Duration busy = journal.machine.overloadedTime();
         if (!busy.isZero()) {
             json.with("busyMachineMs", busy.toMillis());

@@ -45,6 +45,8 @@ public final class SetupReporter {
                 .with("minInSync", isLabCluster ? journal.minInSync(roles) : null)
                 .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
+        journal.cluster.ifPresent(
+                tested -> setup.with("runtime", tested.runtime()).with("bootstrap", tested.addresses()));
         journal.emit("experiment", journal.identity.addTo(setup).toArray());
     }
 

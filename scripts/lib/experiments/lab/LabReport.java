@@ -72,6 +72,11 @@ public final class LabReport extends RunReport {
                 end.details().stream().map(line -> printable(line) + "\n").collect(Collectors.joining());
         String ending = (details.isEmpty() ? "" : details + "\n")
                 + journal.text("ended.took", time) + "\n"
+                + journal.cluster
+                        .map(tested ->
+                                journal.text("ended.cluster", Cli.printable(tested.addresses()), tested.runtime())
+                                        + "\n")
+                        .orElse("")
                 + journal.text("ended.run", folder) + "\n"
                 + journal.text("ended.page", folder.file("report.html")) + "\n"
                 + printable(lastLine);

@@ -12,6 +12,9 @@ import scripts.lib.faults.model.ScenarioLine;
 public final class ScenarioErrors {
     private static final int MAX_SHOWN = 20;
 
+    /** A file with this many errors isn't a scenario. */
+    private static final int MAX_COLLECTED = 1_000;
+
     private record Problem(int line, String message) {}
 
     private final String file;
@@ -38,6 +41,10 @@ public final class ScenarioErrors {
         problems.addAll(other.problems);
     }
 
+    boolean areTooMany() {
+        return problems.size() >= MAX_COLLECTED;
+    }
+
     boolean isEmpty() {
         return problems.isEmpty();
     }
@@ -50,6 +57,7 @@ public final class ScenarioErrors {
                 .sorted(Comparator.comparingInt(Problem::line))
                 .map(Problem::message)
                 .toList();
+        String unread = areTooMany() ? " The rest of the file wasn't read." : "";
         problems.clear();
 
         if (messages.size() == 1) {
@@ -58,7 +66,7 @@ public final class ScenarioErrors {
         if (messages.size() > 1) {
             messages.stream().limit(MAX_SHOWN).forEach(printer);
             String shown = messages.size() > MAX_SHOWN ? " Only the first " + MAX_SHOWN + " are shown." : "";
-            throw new Cli.Exit(Cli.USAGE, file + " has " + messages.size() + " errors." + shown);
+            throw new Cli.Exit(Cli.USAGE, file + " has " + messages.size() + " errors." + shown + unread);
         }
     }
 }

@@ -93,7 +93,7 @@ final class ScenarioReader {
 
     /** Parses the whole scenario into {@link #actions}, {@link #title} and {@link #errors}. */
     void read(List<String> lines) {
-        for (int i = 0; i < lines.size(); i++) {
+        for (int i = 0; i < lines.size() && !errors.areTooMany(); i++) {
             String text = stripComment(lines.get(i));
             if (text.isEmpty()) {
                 continue;

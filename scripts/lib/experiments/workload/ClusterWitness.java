@@ -11,7 +11,7 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.events.EventWriter;
+import scripts.lib.core.cli.OutputQueue;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -24,7 +24,7 @@ public final class ClusterWitness {
 
     final WitnessLedger ledger;
     private final WitnessProxy proxy;
-    private final EventWriter eventWriter = new EventWriter();
+    private final OutputQueue events;
     private boolean isClosed;
 
     /**
@@ -36,7 +36,7 @@ public final class ClusterWitness {
     public ClusterWitness(ExperimentCluster cluster, Path ledgerFile, Consumer<Map<String, Object>> listener)
             throws Exception {
         Cli.Common common = cluster.connection("witness", cluster.err(), listener);
-        common.writer = eventWriter;
+        events = WitnessLedger.queueEvents(common);
 
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
         ledger = new WitnessLedger(ledgerFile, common);
@@ -74,10 +74,11 @@ public final class ClusterWitness {
             return;
         }
 
+        events.liftLimit();
         proxy.awaitClients(DRAIN_TIMEOUT);
         proxy.close();
         ledger.close();
-        eventWriter.await();
+        events.awaitWritten();
         isClosed = true;
     }
 }

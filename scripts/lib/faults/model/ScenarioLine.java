@@ -15,6 +15,9 @@ public final class ScenarioLine {
     private static final String DURATION_UNIT_REGEX = "(?i)ms|s|sec|m|min|h";
     private static final String LONG_UNIT_REGEX = "(?i)(millisecond|milli|msec|second|sec|minute|min|hour|hr)s?";
 
+    /** A wrong file may consist of one word of several megabytes. */
+    private static final String OVERLONG_WORD_REGEX = "(\\S{100})\\S{100,}(\\S)";
+
     public final int number;
     public final String keyword;
 
@@ -34,7 +37,8 @@ public final class ScenarioLine {
 
     /** Creates a usage error that names the file and the line. */
     public static Cli.Exit error(String file, int lineNumber, String problem) {
-        return new Cli.Exit(Cli.USAGE, file + ", line " + lineNumber + ": " + problem);
+        return new Cli.Exit(
+                Cli.USAGE, file + ", line " + lineNumber + ": " + problem.replaceAll(OVERLONG_WORD_REGEX, "$1...$2"));
     }
 
     public Cli.Exit error(String problem) {

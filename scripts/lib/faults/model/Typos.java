@@ -23,8 +23,13 @@ public final class Typos {
         String lowerCase = typed.toLowerCase(Locale.ROOT);
         int allowedEdits = Math.min(MAX_EDITS, lowerCase.length() / 2);
         return words.stream()
-                .filter(word -> distance(lowerCase, word) <= allowedEdits || lowerCase.startsWith(word + "-"))
+                .filter(word -> isWithin(allowedEdits, lowerCase, word) || lowerCase.startsWith(word + "-"))
                 .min(Comparator.comparingInt(word -> distance(lowerCase, word)));
+    }
+
+    /** The lengths rule out most words at once, which matters if the user has passed a large wrong file. */
+    private static boolean isWithin(int edits, String typed, String word) {
+        return Math.abs(typed.length() - word.length()) <= edits && distance(typed, word) <= edits;
     }
 
     /** Returns the Levenshtein distance. */

@@ -136,7 +136,7 @@ class InputParserTest {
         Path options = Files.writeString(directory.resolve("options"), "--json -- java '@" + own + "'");
 
         assertEquals(
-                List.of("--json", "--", "java", "@" + own, "@@" + own, "@@x"),
+                List.of("--json", "--", "java", "@" + own, "@" + own, "@@x"),
                 List.of(InputParser.expandFiles(empty -> {}, true, "@" + options, "@@" + own, "@@x")));
     }
 

@@ -202,7 +202,7 @@ class ScenarioRunTest {
         public void up(Consumer<String> report) {}
 
         @Override
-        protected KillNode.Access access() {
+        public KillNode.Access access() {
             throw new UnsupportedOperationException("This cluster has no nodes.");
         }
     }

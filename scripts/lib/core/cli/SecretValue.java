@@ -8,7 +8,9 @@ import java.util.regex.*;
 
 /** Finds one secret in a text, even if a shell, JSON, XML or a URL has escaped some of its characters. */
 public final class SecretValue {
-    /** Says in which texts a value is masked. Each constant includes the ones before it. */
+    static final String MASK = "***";
+
+/** Says in which texts a value is masked. Each constant includes the ones before it. */
     public enum Reach {
         /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
         IN_PLACE,
@@ -119,7 +121,7 @@ public final class SecretValue {
         Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
         while (match.find()) {
             if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
-                hidden.append(whole, copiedUpTo, match.start()).append(Secrets.MASK);
+                hidden.append(whole, copiedUpTo, match.start()).append(MASK);
                 copiedUpTo = match.end();
             }
         }

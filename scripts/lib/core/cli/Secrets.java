@@ -17,7 +17,7 @@ import java.util.regex.*;
  * thread-safe.
  */
 public final class Secrets {
-    public static final String MASK = "***";
+    public static final String MASK = SecretValue.MASK;
 
     /** Matches a topic, a group, an ID, a path or an address. */
     static final Pattern NAME = Pattern.compile("[\\w./-]++(:\\d++)?");

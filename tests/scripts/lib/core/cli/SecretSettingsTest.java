@@ -49,8 +49,8 @@ class SecretSettingsTest {
                 "acks=1 ssl.key.password=%s linger.ms=5",
                 "kafka://user:%s@host:9092",
                 "a:9092,user:%s@host:9092",
-                "schema.registry.url=https://%s@host/",
-                "sasl.oauthbearer.token.endpoint.url=https://host/token?client_secret=%s&scope=a",
+                "schema.registry.url=http://%s@localhost/",
+                "sasl.oauthbearer.token.endpoint.url=http://localhost/token?client_secret=%s&scope=a",
                 "sasl.jaas.config=a.Module required clientId=\"a\" clientSecret = \"%s\" scope='b';",
                 "sasl.jaas.config=a.PlainLoginModule required user_bob=%s;"
             })
@@ -77,7 +77,7 @@ class SecretSettingsTest {
                 "OrderService",
                 "EU_WEST_1",
                 "e2e.orders.v2",
-                "http://auth:8080/realms/shop")) {
+                "http://localhost:8080/realms/shop")) {
             String line = "[" + value + "] http://" + value + ":8060/ key=" + value;
 
             assertEquals(line, inVariable(name, value).hide(line));

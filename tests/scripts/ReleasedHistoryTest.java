@@ -89,7 +89,8 @@ class ReleasedHistoryTest {
                 "7785764/crash-test-ids",
                 "7785764/crash-test-records",
                 "61cc165/crash-test-calls",
-                "18f7ec8/crash-test-traces"
+                "18f7ec8/crash-test-traces",
+                "a9c9444/crash-test-timeouts"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);

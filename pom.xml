@@ -139,6 +139,11 @@
     <!-- The package names start with 'scripts', so the repository root is the source root. -->
     <sourceDirectory>${first.source.root}</sourceDirectory>
     <testSourceDirectory>tests</testSourceDirectory>
+    <testResources>
+      <testResource>
+        <directory>tests/resources</directory>
+      </testResource>
+    </testResources>
 
     <plugins>
       <plugin>
@@ -350,18 +355,22 @@
           </includes>
           <!-- The tests start child JVMs with their own class path. -->
           <useManifestOnlyJar>false</useManifestOnlyJar>
-          <argLine>-XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off</argLine>
+          <!-- The following settings match tests/support/TestLane.java. Both runners also read tests/resources. -->
+          <argLine>
+            -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC
+            -XX:-UseShenandoahGC -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=off
+          </argLine>
+          <enableAssertions>false</enableAssertions>
+          <excludedEnvironmentVariables>
+            JPY_PARENT_PID,KAFKA_BOOTSTRAP,KAFKA_COMMAND_CONFIG,KRAFT_LAB_HOME,LAB_HOST,NO_COLOR
+          </excludedEnvironmentVariables>
           <environmentVariables>
             <DOCKER_HOST>unix:///no/engine/in/the/unit/tests</DOCKER_HOST>
             <KRAFT_LAB_LAUNCHER>./jbang</KRAFT_LAB_LAUNCHER>
           </environmentVariables>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
-              junit.jupiter.testmethod.order.default = org.junit.jupiter.api.MethodOrderer$OrderAnnotation
-              junit.jupiter.execution.timeout.default = 10 m
-            </configurationParameters>
-          </properties>
+          <systemPropertyVariables>
+            <kraft-lab.unit-tests>true</kraft-lab.unit-tests>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
 

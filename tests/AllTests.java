@@ -4,7 +4,9 @@
 //DEPS org.junit.platform:junit-platform-launcher:1.13.4
 //SOURCES scripts/**.java support/*.java toolkit/*.java compatibility/*.java
 //SOURCES ../scripts/all/AllCommands.java
-//FILES hang-messages.properties=scripts/lib/faults/model/hang-messages.properties
+//FILES hang-messages.properties=resources/hang-messages.properties
+//FILES junit-platform.properties=resources/junit-platform.properties
+//FILES META-INF/services/org.junit.platform.launcher.LauncherSessionListener=resources/META-INF/services/org.junit.platform.launcher.LauncherSessionListener
 //DESCRIPTION Runs the tests of kraft-lab
 
 import java.io.IOException;

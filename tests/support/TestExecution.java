@@ -132,12 +132,7 @@ public final class TestExecution implements TestExecutionListener {
     }
 
     private static LauncherDiscoveryRequestBuilder unfilteredRequest() {
-        return LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectClasspathRoots(Set.of(testJar())))
-                .configurationParameter("junit.jupiter.testclass.order.default", TestOrder.class.getName())
-                .configurationParameter(
-                        "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
-                .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
+        return LauncherDiscoveryRequestBuilder.request().selectors(selectClasspathRoots(Set.of(testJar())));
     }
 
     private static PostDiscoveryFilter inThird(int third) {

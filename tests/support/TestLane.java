@@ -119,6 +119,7 @@ public class TestLane {
 
         ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
         builder.redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().keySet().removeAll(TestEnvironment.REMOVED_VARIABLES);
         // The tests expect advice for the launcher, even if an installed JBang started them.
         builder.environment().putIfAbsent("KRAFT_LAB_LAUNCHER", "./jbang");
         // Other lanes must not mistake the containers of the Docker lane for their own cluster.

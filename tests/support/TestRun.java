@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Keeps tests that need a cluster, Docker or a browser out of the unit tests. */
 public class TestRun {
-    /** Whether this JVM runs only unit tests. */
-    static volatile boolean areUnitTests;
+    /** Whether this JVM runs only unit tests. Maven sets the property, and a lane sets the field. */
+    static volatile boolean areUnitTests = Boolean.getBoolean("kraft-lab.unit-tests");
 
     private TestRun() {}
 

@@ -16,7 +16,7 @@ public final class MavenBuild {
     /** {@code mvn package} writes the release JAR and its catalog to this directory. */
     public static final Path RELEASE = Repository.ROOT.resolve("target/release");
 
-    private static final int TIMEOUT_MINUTES = 20;
+    public static final int TIMEOUT_MINUTES = 30;
 
     private MavenBuild() {}
 

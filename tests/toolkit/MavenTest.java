@@ -59,15 +59,6 @@ class MavenTest {
     }
 
     @Test
-    @Tag("soak") // This repeats the unit tests, and LaneTest checks that Maven selects the same ones.
-    @Timeout(value = 25, unit = TimeUnit.MINUTES)
-    void mavenRunsTheUnitTests() throws Exception {
-        String output = MavenBuild.run("--offline", "test").exits(0).out();
-
-        assertTrue(output.matches("(?s).*Tests run: \\d{4,}, Failures: 0, Errors: 0.*"), output);
-    }
-
-    @Test
     @AvoidsDefaultPorts
     void theReleaseCatalogRunsTheLabWithFewRequests() throws Exception {
         try (FileServer server = new FileServer(MavenBuild.RELEASE)) {

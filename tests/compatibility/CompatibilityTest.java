@@ -38,7 +38,7 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     /** After a release, update this commit, and remove the intended differences and the {@link Change} tests. */
-    static final String LATEST_RELEASE = "18f7ec89";
+    static final String LATEST_RELEASE = "a9c9444a";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 

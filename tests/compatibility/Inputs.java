@@ -104,7 +104,7 @@ final class Inputs {
                 + " --topic compared-writes --count 1 > /dev/null 2>&1\n";
     }
 
-    static String javaCommand() {
+    private static String javaCommand() {
         return ChildArchive.java().stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));

@@ -1,7 +1,5 @@
 package compatibility;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -35,10 +31,6 @@ final class Release {
     private record Alias(String className, List<String> fixedArguments) {}
 
     private static final String CLASS_PATH = "java.class.path";
-    private static final int POLL_INTERVAL_MS = 20;
-
-    /** The matrix waits six minutes for a node whose start command has no effect. */
-    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(9);
 
     private final ClassLoader loader;
     private final String classPath;
@@ -95,37 +87,16 @@ final class Release {
      * @param shouldInterrupt tests the stdout and stderr so far; if it matches, the command is stopped as by Ctrl-C
      */
     Run run(List<String> words, Predicate<String> shouldInterrupt) throws Exception {
-        return run(words, shouldInterrupt, PrintWriter::new);
-    }
-
-    private Run run(List<String> words, Predicate<String> shouldInterrupt, Function<StringWriter, PrintWriter> stdout)
-            throws Exception {
         // The lab starts its consumers with the class path in this property.
         String ownClassPath = System.setProperty(CLASS_PATH, classPath);
         try {
-            return runInThread(words, shouldInterrupt, stdout);
+            return runInThread(words, shouldInterrupt);
         } finally {
             System.setProperty(CLASS_PATH, ownClassPath);
         }
     }
 
-    /** Runs a command whose stdout reports an error, as a pipe does once its reader has exited. */
-    Run runWithClosedPipe(List<String> words) throws Exception {
-        return run(words, output -> false, text -> new PrintWriter(text) {
-            @Override
-            public boolean checkError() {
-                return true;
-            }
-        });
-    }
-
-    Class<?> load(String className) throws ClassNotFoundException {
-        return loader.loadClass(className);
-    }
-
-    private Run runInThread(
-            List<String> words, Predicate<String> shouldInterrupt, Function<StringWriter, PrintWriter> stdout)
-            throws Exception {
+    private Run runInThread(List<String> words, Predicate<String> shouldInterrupt) throws Exception {
         String command = words.get(0);
         List<String> arguments = new ArrayList<>(aliases.get(command).fixedArguments());
         arguments.addAll(words.subList(1, words.size()));
@@ -136,18 +107,16 @@ final class Release {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         FutureTask<Object> exitCode = new FutureTask<>(() ->
-                entryPoint.invoke(null, stdout.apply(out), new PrintWriter(err), arguments.toArray(String[]::new)));
+                entryPoint.invoke(null, new PrintWriter(out), new PrintWriter(err), arguments.toArray(String[]::new)));
 
         // Kafka's clients load their plug-ins through the context class loader.
         Thread thread = new Thread(exitCode, command);
         thread.setContextClassLoader(loader);
         thread.start();
         try {
-            long deadlineNanos = System.nanoTime() + COMMAND_TIMEOUT.toNanos();
-            while (!exitCode.isDone() && !shouldInterrupt.test(out + "\n" + err)) {
-                assertTrue(System.nanoTime() < deadlineNanos, () -> "Timed out: " + String.join(" ", words));
-                thread.join(POLL_INTERVAL_MS);
-            }
+            TestCluster.await(
+                    "the end of " + String.join(" ", words),
+                    () -> exitCode.isDone() || shouldInterrupt.test(out + "\n" + err));
         } finally {
             thread.interrupt();
         }

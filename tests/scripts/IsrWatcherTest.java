@@ -353,4 +353,20 @@ class IsrWatcherTest {
                 WatchIsr.PartitionState.UNDER_MIN_ISR,
                 watcher.snapshot().affected().get(0).state());
     }
+
+    @Test
+    void aSingleLookStartsWithAHeadlineAndNamesFiveTopics() {
+        List<String> topics = IntStream.rangeClosed(1, 7)
+                .mapToObj(number -> "orders" + number)
+                .toList();
+        brokers.topics.addAll(topics);
+        brokers.isr = List.of(1, 2);
+
+        String text = run("--once").exits(Cli.OK).out();
+        String json = run("--once", "--json").exits(Cli.OK).out();
+
+        assertFalse(text.startsWith("controller 2"), text);
+        assertEquals(5, topics.stream().filter(text::contains).count(), text);
+        assertTrue(topics.stream().allMatch(json::contains), json);
+    }
 }

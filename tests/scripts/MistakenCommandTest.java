@@ -1,8 +1,11 @@
 package scripts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,6 +54,7 @@ class MistakenCommandTest {
         "a \u2013partitions 3, typographic dash",
         "a --partitions 0, --partitions must be at least 1",
         "a --replication-factor -2, --replication-factor must be at least 1",
+        "a --replication-factor 0, --replication-factor must be at least 1",
         "a --partitons 3, Did you mean --partitions?"
     })
     void aMistakeCreatesNoTopic(String arguments, String advice) {
@@ -75,6 +79,37 @@ class MistakenCommandTest {
                 TestCluster.child(CreateTopic.class, "-", "-b", brokers.address())
                         .awaitExit());
         assertEquals(Set.of("t"), brokers.topics);
+    }
+
+    @Test
+    void aDashReadsTheTopicsFromStdin() {
+        InputStream stdin = System.in;
+        System.setIn(new ByteArrayInputStream("a\nb\n".getBytes(UTF_8)));
+        try {
+            run(CreateTopic::run, "- --partitions 3").exits(Cli.OK);
+        } finally {
+            System.setIn(stdin);
+        }
+
+        assertEquals(Set.of("t", "a", "b"), brokers.topics);
+    }
+
+    @Test
+    void theWitnessReportsAFailedProgramAndAnUnusedFaultToJUnit(@TempDir Path directory) throws Exception {
+        Path junit = directory.resolve("junit.xml");
+
+        TestCluster.run(
+                Witness::run,
+                "-b",
+                brokers.address(),
+                "--fault=swallow produce each 10th",
+                "--junit=" + junit,
+                "--",
+                "false");
+
+        String xml = Files.readString(junit);
+        assertTrue(xml.contains("the program exited with code 1"), xml);
+        assertTrue(xml.contains("never triggered"), xml);
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
@@ -238,18 +239,32 @@ public class PerfVerdictTest {
 
     @Test
     void theSloStillDecidesIfTheReaderClosesThePipe() {
+        assertEquals(
+                Cli.MISSED,
+                runWithClosedPipe(TestLoads.stubbed(new OnePartition(), consumer()), "--slo", "throughput=1000000"));
+    }
+
+    @Test
+    void aClosedPipeHidesNoFailureOfEverySend() {
+        KnownProducer rejecting = new KnownProducer(-1, null) {
+            @Override
+            public Exception failure(int i) {
+                return new RecordTooLargeException("The record is too large.");
+            }
+        };
+
+        assertEquals(Cli.ALL_FAILED, runWithClosedPipe(TestLoads.stubbed(rejecting, null)));
+    }
+
+    private static int runWithClosedPipe(PerfTest.Connector connector, String... options) {
         PrintWriter closed = new PrintWriter(new StringWriter()) {
             @Override
             public boolean checkError() {
                 return true;
             }
         };
-        String args = "--topic t --duration 10m --throughput 100 --record-size 10 --reporting-interval 100 --slo"
-                + " throughput=1000000";
+        String load = "--topic t --duration 10m --throughput 100 --record-size 10 --reporting-interval 100";
 
-        int code = TestLoads.run(
-                TestLoads.stubbed(new OnePartition(), consumer()), closed, TestCluster.quiet(), args.split(" ", -1));
-
-        assertEquals(Cli.MISSED, code);
+        return TestLoads.run(connector, closed, TestCluster.quiet(), TestCluster.with(load.split(" "), options));
     }
 }

@@ -3,6 +3,7 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,21 @@ class SlowBrokersTest {
 
             TestCluster.run(FindController::run, "-b", brokers.address(), "--timeout=1s")
                     .exits(Cli.UNREACHABLE);
+        }
+    }
+
+    /** The command skips only a last probe that would be too short. */
+    @Tag("nightly")
+    @Test
+    void findControllerWaitsForASilentCluster() throws Exception {
+        try (var silent = new ReachTest.Planted(ReachTest.Kind.MUTE)) {
+            long startNanos = System.nanoTime();
+
+            TestCluster.run(FindController::run, "-b", silent.address(), "--timeout=30s")
+                    .exits(Cli.UNREACHABLE);
+
+            Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+            assertTrue(waited.compareTo(Duration.ofSeconds(25)) > 0, waited.toString());
         }
     }
 }

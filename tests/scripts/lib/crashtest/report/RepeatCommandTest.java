@@ -50,6 +50,7 @@ class RepeatCommandTest {
             "redis-cli|-a|<test>",
             "--password|<it's mine>",
             "--login=<Kp4canary2W>",
+            "sasl.jaas.config=a.PlainLoginModule required user_admin=\"<made-up-7>\";",
             "--password={env.DB_PASSWORD}",
             "--password|{env.DB_PASSWORD}",
             "--password={env.DB_PASSWORD}|--token=<{env.A}hunter2>",

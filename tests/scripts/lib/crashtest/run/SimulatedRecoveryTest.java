@@ -35,6 +35,9 @@ class SimulatedRecoveryTest {
                 verdict.objects("warnings").stream()
                         .map(warning -> warning.text("kind"))
                         .toList());
+        assertTrue(
+                verdict.text("text").contains("Warning: The application commits the last record's offset"),
+                verdict.text("text"));
         assertFalse(run.app.history().has(Entry.CommitOverdue.class));
     }
 

@@ -3,15 +3,19 @@ package scripts.lib.crashtest.faults.eachcall;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static scripts.lib.crashtest.faults.FaultScript.assertContains;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.report.ResultBuilder;
+import scripts.lib.crashtest.report.ResultJson;
 import scripts.lib.crashtest.run.Families;
 import scripts.lib.crashtest.story.Story;
 
@@ -132,5 +136,21 @@ class TableCheckTest {
         PlantedTable run = PlantedTable.ofCell("records dlq exactly-once", "error", "end; " + output, reference);
 
         assertEquals(result, Families.judge(run.history()).result());
+    }
+
+    @Test
+    void aDeadLetterIsNotADuplicate() throws Exception {
+        PlantedTable run = PlantedTable.ofCell("records dlq", "error", "end; out b c d; dlq b", "out b c d");
+
+        String json = JSON.std.asString(ResultJson.write(ResultBuilder.from(Families.judge(run.history())))
+                .asMap());
+
+        Event cell = new Event(JSON.std.mapFrom(json))
+                .objects("calls")
+                .get(0)
+                .objects("cells")
+                .get(0);
+        assertEquals("dead-letter", cell.text("result"));
+        assertEquals(1, cell.whole("copies"));
     }
 }

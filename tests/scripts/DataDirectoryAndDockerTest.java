@@ -1,7 +1,7 @@
-package compatibility;
+package scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -11,17 +11,16 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import support.TestCluster;
 import support.TestCluster.Run;
 
-/** Shows that --data-dir no longer leads to Docker. A mock engine reports one stopped container of the lab. */
-@Tag("releases")
-class DockerCompatibilityTest {
+/** Checks that --data-dir doesn't lead to Docker. A mock engine reports one stopped container of the lab. */
+class DataDirectoryAndDockerTest {
     private static final String CONTAINER = """
         {"Id": "one",
          "Config": {"Env": ["KAFKA_PROCESS_ROLES=broker,controller"],
@@ -53,35 +52,35 @@ class DockerCompatibilityTest {
         engine.stop(0);
     }
 
-    @Change
-    void aDataDirectoryWithoutNodesDoesNotSelectTheContainers(Version version) throws Exception {
-        Run run = version.run("nodes --data-dir", directory).exits(version.expects(Cli.OK, Cli.UNREACHABLE));
+    @Test
+    void aDataDirectoryWithoutNodesDoesNotSelectTheContainers() throws Exception {
+        Run run = TestCluster.run(Nodes::run, "--data-dir=" + directory).exits(Cli.UNREACHABLE);
 
-        assertEquals(version.expects(true, false), run.out().contains("in-docker"), run.toString());
-        assertEquals(version.expects(true, false), hasRequest);
+        assertFalse(run.out().contains("in-docker"), run.toString());
+        assertFalse(hasRequest);
     }
 
-    @Change
-    void aDataDirectoryWithoutNodesKeepsTheNodeCommandsFromTheContainers(Version version) throws Exception {
-        for (String command : List.of("kill-node", "start-node")) {
+    @Test
+    void aDataDirectoryWithoutNodesKeepsTheNodeCommandsFromTheContainers() throws Exception {
+        for (String[] action : new String[][] {{"1"}, {"--restore", "1"}}) {
             hasRequest = false;
 
-            Run run = version.run(command + " 1 --dry-run --data-dir", directory);
+            Run run = TestCluster.run(KillNode::run, TestCluster.with(action, "--dry-run", "--data-dir=" + directory));
 
-            assertEquals(version.expects(true, false), hasRequest, run.toString());
-            assertEquals(version.expects(false, true), run.err().contains("No local cluster"), run.toString());
+            assertFalse(hasRequest, run.toString());
+            assertTrue(run.err().contains("No local cluster"), run.toString());
         }
     }
 
     /** The missing scenario stops the lab after it has chosen its runtime. */
-    @Change
-    void theLabLooksForContainersOnlyWithoutADataDirectory(Version version) throws Exception {
-        version.run("lab --runtime auto --scenario no-such-file --data-dir", directory)
+    @Test
+    void theLabLooksForContainersOnlyWithoutADataDirectory() throws Exception {
+        TestCluster.run(Lab::run, "--runtime=auto", "--scenario=no-such-file", "--data-dir=" + directory)
                 .exits(Cli.USAGE);
-        assertEquals(version.expects(true, false), hasRequest);
+        assertFalse(hasRequest);
 
         hasRequest = false;
-        version.run("lab --runtime auto --scenario no-such-file").exits(Cli.USAGE);
+        TestCluster.run(Lab::run, "--runtime=auto", "--scenario=no-such-file").exits(Cli.USAGE);
         assertTrue(hasRequest);
     }
 

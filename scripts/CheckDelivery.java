@@ -113,7 +113,7 @@ public class CheckDelivery implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         CheckDelivery script = new CheckDelivery();
-        return script.common.run(script, out, err, args);
+        return script.junit.exitCode(script.common.run(script, out, err, args));
     }
 
     @Override

@@ -134,7 +134,7 @@ public class CrashTest implements Callable<Integer> {
             return e.code;
         }
 
-        return script.common.run(script, out, err, arguments.toArray(String[]::new));
+        return script.junit.exitCode(script.common.run(script, out, err, arguments.toArray(String[]::new)));
     }
 
     @Override

@@ -119,7 +119,7 @@ public class Lab implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Lab script = new Lab();
-        return script.common.run(script, out, err, args);
+        return script.junit.exitCode(script.common.run(script, out, err, args));
     }
 
     @Override

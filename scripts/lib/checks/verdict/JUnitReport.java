@@ -23,6 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.os.OwnFiles;
 
@@ -74,6 +75,7 @@ public final class JUnitReport {
     private final Map<TestCase, Duration> durations = new HashMap<>();
     private Callable<List<TestCase>> expectedTestCases = List::of;
     private String output = "";
+    private boolean hasWriteFailed;
 
     public Optional<Path> file() {
         return Optional.ofNullable(file);
@@ -233,7 +235,10 @@ public final class JUnitReport {
         results.merge(testCase, new TestResult(status, message), TestResult::worse);
     }
 
-    /** Writes the report if --junit was given. */
+    /**
+     * Writes the report if --junit was given. A failed write is printed instead of thrown, so that the command still
+     * prints its verdict. The command must therefore pass its exit code through {@link #exitCode}.
+     */
     public void write(String suite) throws IOException {
         if (file == null) {
             return;
@@ -245,7 +250,21 @@ public final class JUnitReport {
         } catch (XMLStreamException e) {
             throw new IOException(e);
         }
-        Files.writeString(file, xml + "\n");
+
+        try {
+            Files.writeString(file, xml + "\n");
+        } catch (IOException e) {
+            // The witness proxy writes the report after each of its checks.
+            if (!hasWriteFailed) {
+                command.commandLine().getErr().println(Cli.printable(Failures.notWritten("--junit " + file, e)));
+            }
+            hasWriteFailed = true;
+        }
+    }
+
+    /** Turns a success into a failure if the report couldn't be written. Any other exit code is more informative. */
+    public int exitCode(int verdictCode) {
+        return hasWriteFailed && verdictCode == Cli.OK ? Cli.FAILED : verdictCode;
     }
 
     private void writeSuite(String suite, XMLStreamWriter out) throws XMLStreamException {

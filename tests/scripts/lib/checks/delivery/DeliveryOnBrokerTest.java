@@ -2,6 +2,8 @@ package scripts.lib.checks.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.util.List;
@@ -94,5 +96,18 @@ class DeliveryOnBrokerTest extends LedgerFixture {
 
         assertEquals(List.of("t pass"), verdicts(check(first), "load-verdict"));
         assertEquals(List.of("t pass", "u pass"), verdicts(check(first, second), "load-verdict"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"run/p/1, PASS:, 1", "other, FAIL:, 13"})
+    void aFullDiskForTheJUnitFileHidesNoVerdict(String storedKey, String verdict, int exitCode) throws Exception {
+        assumeTrue(new File("/dev/full").exists(), "This system has no /dev/full.");
+        store("t", storedKey);
+        String ledger = ledger(HEAD, ACK, end(1, 1)).toString();
+
+        Run run = TestCluster.run(CheckDelivery::run, ledger, "-b", broker.address(), "--junit=/dev/full");
+
+        assertTrue(run.out().lines().reduce("", (earlier, later) -> later).startsWith(verdict), run.toString());
+        assertTrue(run.exits(exitCode).err().contains("Cannot write --junit /dev/full: "), run.toString());
     }
 }

@@ -2539,13 +2539,21 @@ public class KillNode implements Callable<Integer> {
                 commandConfig = null;
             }
 
+            boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
             if (!hasDefaults) {
-                useLabHome(warnings);
+                applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
+            }
+
+            if (usesChosenHome
+                    && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
+                    && !LabCluster.isRunning()) {
+                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                        + " another cluster. Run './jbang cluster status' to find out.");
             }
             return adopt(properties);
         }
@@ -2621,14 +2629,6 @@ public class KillNode implements Callable<Integer> {
 
         String clusterName() {
             return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
-        }
-
-        private void useLabHome(Consumer<String> warnings) {
-            if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
-                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                        + " another cluster. Run './jbang cluster status' to find out.");
-            }
-            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
@@ -3651,9 +3651,10 @@ public class KillNode implements Callable<Integer> {
 
     /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
     public record KafkaSecrets(Secrets secrets) {
-        private static final Pattern SECRET_NAME = Pattern.compile(
-                "(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
-                    + "|token|credentials?|authorization|user.info|(api|access|account|private|secret|master).?key)\\d*$");
+        private static final Pattern SECRET_NAME =
+                Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
+                        + "|token|credentials?|authorization|user.info"
+                        + "|(api|access|account|private|secret|master).?key)\\d*$");
 
         private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
         private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
@@ -3741,7 +3742,9 @@ public class KillNode implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+        /**
+         * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
+         */
         public static boolean isAt(String addresses) {
             return leadsTo(addresses(), addresses);
         }
@@ -4857,7 +4860,8 @@ public class KillNode implements Callable<Integer> {
         /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
         private static final String KEY =
                 "(?<!(?i:input|output|print|parse|partition|message|record|routing|primary|sort"
-                    + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)|(?<=[a-z])Key|(?<=[?&])key)";
+                        + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)"
+                        + "|(?<=[a-z])Key|(?<=[?&])key)";
 
         private static final String SETTING = "(?:" + NAME + "|" + KEY + ")";
         private static final String LOGIN_HEADER = "(?i:authorization|cookies?)";
@@ -4939,9 +4943,10 @@ public class KillNode implements Callable<Integer> {
                 "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
         /** Matches the text before a value if it plainly says that the value is a secret. */
-        private static final Pattern PLAIN_NAME = Pattern.compile(
-                "(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
-                    + "|credentials?|bearer|masterauth|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
+        private static final Pattern PLAIN_NAME =
+                Pattern.compile("(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+                        + "|credentials?|bearer|masterauth"
+                        + "|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
         /** Any other name with these words, and any other header, may just as well precede a topic's name. */
         private static final Pattern VAGUE_NAME =
@@ -5080,9 +5085,13 @@ public class KillNode implements Callable<Integer> {
 
     /** Finds one secret in a text, even if a shell, JSON, XML or a URL has escaped some of its characters. */
     public static final class SecretValue {
+        static final String MASK = "***";
+
         /** Says in which texts a value is masked. Each constant includes the ones before it. */
         public enum Reach {
-            /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
+            /**
+             * A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=".
+             */
             IN_PLACE,
             /** A value such as "order-service" may well be the name of a topic that a message mentions. */
             IN_FOREIGN_TEXT,
@@ -5095,8 +5104,8 @@ public class KillNode implements Callable<Integer> {
         /** Test servers have such passwords, but these are also users, settings, counts and addresses. */
         private static final Pattern COMMON =
                 Pattern.compile("(?is).{0,3}|\\d{1,7}|(\\d+\\.){3}\\d+(:\\d+)?|true|false|none"
-                    + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password|secret|example|broker"
-                    + "|client|producer|consumer|localhost");
+                        + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password"
+                        + "|secret|example|broker|client|producer|consumer|localhost");
 
         /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
         private static final Pattern ORDINARY = Pattern.compile(
@@ -5192,7 +5201,7 @@ public class KillNode implements Callable<Integer> {
             Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
             while (match.find()) {
                 if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
-                    hidden.append(whole, copiedUpTo, match.start()).append(Secrets.MASK);
+                    hidden.append(whole, copiedUpTo, match.start()).append(MASK);
                     copiedUpTo = match.end();
                 }
             }
@@ -5305,12 +5314,12 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always masked
-     * in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This class is
-     * thread-safe.
+     * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always
+     * masked in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This
+     * class is thread-safe.
      */
     public static final class Secrets {
-        public static final String MASK = "***";
+        public static final String MASK = SecretValue.MASK;
 
         /** Matches a topic, a group, an ID, a path or an address. */
         static final Pattern NAME = Pattern.compile("[\\w./-]++(:\\d++)?");
@@ -5363,7 +5372,9 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret. */
+        /**
+         * Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret.
+         */
         void addPlacesIn(String command) {
             values.values().forEach(value -> value.addPlacesIn(command, typedNames));
         }

@@ -2781,13 +2781,21 @@ public class PerfTest implements Callable<Integer> {
                 commandConfig = null;
             }
 
+            boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
             if (!hasDefaults) {
-                useLabHome(warnings);
+                applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
+            }
+
+            if (usesChosenHome
+                    && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
+                    && !LabCluster.isRunning()) {
+                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                        + " another cluster. Run './jbang cluster status' to find out.");
             }
             return adopt(properties);
         }
@@ -2863,14 +2871,6 @@ public class PerfTest implements Callable<Integer> {
 
         String clusterName() {
             return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
-        }
-
-        private void useLabHome(Consumer<String> warnings) {
-            if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
-                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                        + " another cluster. Run './jbang cluster status' to find out.");
-            }
-            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
@@ -3658,9 +3658,10 @@ public class PerfTest implements Callable<Integer> {
 
     /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
     public record KafkaSecrets(Secrets secrets) {
-        private static final Pattern SECRET_NAME = Pattern.compile(
-                "(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
-                    + "|token|credentials?|authorization|user.info|(api|access|account|private|secret|master).?key)\\d*$");
+        private static final Pattern SECRET_NAME =
+                Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
+                        + "|token|credentials?|authorization|user.info"
+                        + "|(api|access|account|private|secret|master).?key)\\d*$");
 
         private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
         private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
@@ -3748,7 +3749,9 @@ public class PerfTest implements Callable<Integer> {
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
         private static final int PROBE_TIMEOUT_MS = 1_000;
 
-        /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+        /**
+         * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
+         */
         public static boolean isAt(String addresses) {
             return leadsTo(addresses(), addresses);
         }
@@ -4350,8 +4353,8 @@ public class PerfTest implements Callable<Integer> {
 
     /**
      * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
-     * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a channel
-     * does.
+     * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a
+     * channel does.
      */
     public static final class ReleasablePipe extends OutputStream {
         private static final long MAX_WAIT_NANOS = 3_000_000_000L;
@@ -4666,9 +4669,13 @@ public class PerfTest implements Callable<Integer> {
 
     /** Finds one secret in a text, even if a shell, JSON, XML or a URL has escaped some of its characters. */
     public static final class SecretValue {
+        static final String MASK = "***";
+
         /** Says in which texts a value is masked. Each constant includes the ones before it. */
         public enum Reach {
-            /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
+            /**
+             * A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=".
+             */
             IN_PLACE,
             /** A value such as "order-service" may well be the name of a topic that a message mentions. */
             IN_FOREIGN_TEXT,
@@ -4681,8 +4688,8 @@ public class PerfTest implements Callable<Integer> {
         /** Test servers have such passwords, but these are also users, settings, counts and addresses. */
         private static final Pattern COMMON =
                 Pattern.compile("(?is).{0,3}|\\d{1,7}|(\\d+\\.){3}\\d+(:\\d+)?|true|false|none"
-                    + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password|secret|example|broker"
-                    + "|client|producer|consumer|localhost");
+                        + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password"
+                        + "|secret|example|broker|client|producer|consumer|localhost");
 
         /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
         private static final Pattern ORDINARY = Pattern.compile(
@@ -4771,7 +4778,7 @@ public class PerfTest implements Callable<Integer> {
             Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
             while (match.find()) {
                 if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
-                    hidden.append(whole, copiedUpTo, match.start()).append(Secrets.MASK);
+                    hidden.append(whole, copiedUpTo, match.start()).append(MASK);
                     copiedUpTo = match.end();
                 }
             }
@@ -4884,13 +4891,11 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /**
-     * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always masked
-     * in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This class is
-     * thread-safe.
+     * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always
+     * masked in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This
+     * class is thread-safe.
      */
     public static final class Secrets {
-        public static final String MASK = "***";
-
         /** Matches a topic, a group, an ID, a path or an address. */
         static final Pattern NAME = Pattern.compile("[\\w./-]++(:\\d++)?");
 

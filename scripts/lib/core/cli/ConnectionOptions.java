@@ -70,13 +70,19 @@ public class ConnectionOptions {
             commandConfig = null;
         }
 
+        boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
         if (!hasDefaults) {
-            useLabHome(warnings);
+            applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
         if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
             properties.put("bootstrap.servers", bootstrapServer);
+        }
+
+        if (usesChosenHome && LabCluster.isAt(properties.getProperty("bootstrap.servers")) && !LabCluster.isRunning()) {
+            warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
+                    + " another cluster. Run './jbang cluster status' to find out.");
         }
         return adopt(properties);
     }
@@ -157,14 +163,6 @@ public class ConnectionOptions {
 
     String clusterName() {
         return bootstrapServer + (commandConfig == null ? "" : " with the settings in " + commandConfig);
-    }
-
-    private void useLabHome(Consumer<String> warnings) {
-        if (hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent() && !LabCluster.isRunning()) {
-            warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                    + " another cluster. Run './jbang cluster status' to find out.");
-        }
-        applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
     }
 
     /** Kafka's config providers replace placeholders such as ${env:NAME}. */

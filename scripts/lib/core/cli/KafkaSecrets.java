@@ -10,7 +10,8 @@ import org.apache.kafka.common.config.ConfigDef;
 /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
 public record KafkaSecrets(Secrets secrets) {
     private static final Pattern SECRET_NAME = Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
-            + "|token|credentials?|authorization|user.info|(api|access|account|private|secret|master).?key)\\d*$");
+            + "|token|credentials?|authorization|user.info"
+            + "|(api|access|account|private|secret|master).?key)\\d*$");
 
     private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
     private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");

@@ -13,7 +13,9 @@ public final class LabCluster {
     static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
     private static final int PROBE_TIMEOUT_MS = 1_000;
 
-    /** Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count. */
+    /**
+     * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
+     */
     public static boolean isAt(String addresses) {
         return leadsTo(addresses(), addresses);
     }

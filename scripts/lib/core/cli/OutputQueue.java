@@ -4,8 +4,8 @@ import java.util.concurrent.*;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes in order on its own thread, so that a slow reader or disk doesn't distort a measurement. Nothing is dropped,
- * so the caller must slow down while the queue is full.
+ * Writes in order on its own thread, so that a slow reader or disk doesn't distort a measurement. Nothing is
+ * dropped, so the caller must slow down while the queue is full.
  */
 public final class OutputQueue implements Executor {
     public static final int CAPACITY = 20_000;

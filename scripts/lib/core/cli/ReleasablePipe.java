@@ -7,8 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
- * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a channel
- * does.
+ * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a
+ * channel does.
  */
 public final class ReleasablePipe extends OutputStream {
     private static final long MAX_WAIT_NANOS = 3_000_000_000L;

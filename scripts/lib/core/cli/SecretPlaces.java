@@ -33,7 +33,8 @@ public final class SecretPlaces {
 
     /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
     private static final String KEY = "(?<!(?i:input|output|print|parse|partition|message|record|routing|primary|sort"
-        + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)|(?<=[a-z])Key|(?<=[?&])key)";
+            + "|idempotency)[._-]?)(?:(?<=\\w)(?i:[.-]key|_key(?:_?\\d+|_base\\d*|_data|_pem)?)"
+            + "|(?<=[a-z])Key|(?<=[?&])key)";
 
     private static final String SETTING = "(?:" + NAME + "|" + KEY + ")";
     private static final String LOGIN_HEADER = "(?i:authorization|cookies?)";
@@ -114,9 +115,10 @@ public final class SecretPlaces {
             "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
     /** Matches the text before a value if it plainly says that the value is a secret. */
-    private static final Pattern PLAIN_NAME = Pattern.compile(
-            "(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
-                + "|credentials?|bearer|masterauth|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
+    private static final Pattern PLAIN_NAME =
+            Pattern.compile("(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+                    + "|credentials?|bearer|masterauth"
+                    + "|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
     /** Any other name with these words, and any other header, may just as well precede a topic's name. */
     private static final Pattern VAGUE_NAME = Pattern.compile("(?i:key|auth|sig|webhook|secret|token|credential|bearer)"

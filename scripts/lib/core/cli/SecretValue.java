@@ -10,9 +10,11 @@ import java.util.regex.*;
 public final class SecretValue {
     static final String MASK = "***";
 
-/** Says in which texts a value is masked. Each constant includes the ones before it. */
+    /** Says in which texts a value is masked. Each constant includes the ones before it. */
     public enum Reach {
-        /** A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=". */
+        /**
+         * A value such as "postgres" is common in any text, so it is masked only after a lead such as "password=".
+         */
         IN_PLACE,
         /** A value such as "order-service" may well be the name of a topic that a message mentions. */
         IN_FOREIGN_TEXT,
@@ -25,8 +27,8 @@ public final class SecretValue {
     /** Test servers have such passwords, but these are also users, settings, counts and addresses. */
     private static final Pattern COMMON =
             Pattern.compile("(?is).{0,3}|\\d{1,7}|(\\d+\\.){3}\\d+(:\\d+)?|true|false|none"
-                + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password|secret|example|broker"
-                + "|client|producer|consumer|localhost");
+                    + "|null|postgres|mysql|mariadb|redis|kafka|test|root|admin|guest|user|pass|password"
+                    + "|secret|example|broker|client|producer|consumer|localhost");
 
     /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
     private static final Pattern ORDINARY = Pattern.compile(

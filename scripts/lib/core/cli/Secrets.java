@@ -12,9 +12,9 @@ import java.util.concurrent.*;
 import java.util.regex.*;
 
 /**
- * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always masked
- * in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This class is
- * thread-safe.
+ * The passwords and tokens of one command, which are masked where text leaves the program. A secret is always
+ * masked in its place, as in "password=***". The more it resembles a name, the less it is masked elsewhere. This
+ * class is thread-safe.
  */
 public final class Secrets {
     public static final String MASK = SecretValue.MASK;
@@ -70,7 +70,9 @@ public final class Secrets {
         }
     }
 
-    /** Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret. */
+    /**
+     * Reports quote the user's commands, so each further copy of a secret in one becomes a place of that secret.
+     */
     void addPlacesIn(String command) {
         values.values().forEach(value -> value.addPlacesIn(command, typedNames));
     }

@@ -49,7 +49,7 @@ class SecretSettingsTest {
                 "acks=1 ssl.key.password=%s linger.ms=5",
                 "kafka://user:%s@host:9092",
                 "a:9092,user:%s@host:9092",
-                "schema.registry.url=http://%s@localhost/",
+                "schema.registry.url=http:/" + "/%s@localhost/",
                 "sasl.oauthbearer.token.endpoint.url=http://localhost/token?client_secret=%s&scope=a",
                 "sasl.jaas.config=a.Module required clientId=\"a\" clientSecret = \"%s\" scope='b';",
                 "sasl.jaas.config=a.PlainLoginModule required user_bob=%s;"

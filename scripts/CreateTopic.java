@@ -2001,12 +2001,12 @@ public class CreateTopic implements Callable<Integer> {
     /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
     public record KafkaSecrets(Secrets secrets) {
         private static final Pattern SECRET_NAME =
-                Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
+                Pattern.compile("(?i)(password|passwd|passphrase|(?<![a-z])(pass|sig)|pwd|secret"
                         + "|token|credentials?|authorization|user.info"
                         + "|(api|access|account|private|secret|master).?key)\\d*$");
 
         private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
-        private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
+        private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)(?:\\s*+=|(?<=password):)\\s*+");
         private static final Pattern VALUE = Pattern.compile(QUOTED + "|[^\\s;&]++");
 
         private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]++");
@@ -2030,7 +2030,7 @@ public class CreateTopic implements Callable<Integer> {
         void addArguments(List<String> arguments) {
             String previous = "";
             for (String argument : arguments) {
-                if (previous.matches("--[\\w.-]+")
+                if (previous.matches("-[\\w.-]+")
                         && SECRET_NAME.matcher(previous).find()) {
                     secrets.add(previous + " ", argument);
                 }
@@ -2049,9 +2049,10 @@ public class CreateTopic implements Callable<Integer> {
             Matcher setting = NAME.matcher(text);
             while (setting.find()) {
                 String name = setting.group(1);
+                boolean isKeyInUrl = name.equals("key") && text.contains("://");
                 if (name.endsWith("jaas.config")) {
                     addIfMalformedJaas(setting.group(), text.substring(setting.end()));
-                } else if (isSecret(name) || (isJaas && name.startsWith("user_"))) {
+                } else if (isSecret(name) || isKeyInUrl || (isJaas && name.startsWith("user_"))) {
                     addValue(text, setting, isJaas);
                 }
             }
@@ -2063,6 +2064,10 @@ public class CreateTopic implements Callable<Integer> {
             Matcher value = VALUE.matcher(rest);
             if (value.lookingAt()) {
                 secrets.add(lead, value.group());
+            }
+
+            if (lead.contains("user.info")) {
+                secrets.add(lead, rest.substring(rest.indexOf(':') + 1));
             }
 
             // Outside JAAS, nothing has to be quoted, so the value may last until the next parameter or the end.
@@ -2339,7 +2344,7 @@ public class CreateTopic implements Callable<Integer> {
         /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
         public void printSentence(String sentence) {
             if (!json) {
-                out.println(wrapForStdout(printable(secrets.hideInOwnText(sentence))));
+                out.println(wrapForStdout(printable(secrets.hideInData(sentence))));
             }
         }
 
@@ -2648,6 +2653,12 @@ public class CreateTopic implements Callable<Integer> {
 
             Exit exit = Failures.toExit(problem, connection.clusterName());
             output.say("%s", exit.getMessage());
+            if (exit.code == UNREACHABLE
+                    && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
+                    && !LabCluster.isAt(connection.bootstrapServer)
+                    && LabCluster.isRunning()) {
+                output.say("That address comes from KAFKA_BOOTSTRAP. To use the local cluster, unset the variable.");
+            }
             if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
                 suggestLabAddresses(connection.bootstrapServer);
             }
@@ -2705,9 +2716,13 @@ public class CreateTopic implements Callable<Integer> {
                         + "|secret|example|broker|client|producer|consumer|localhost");
 
         /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
-        private static final Pattern ORDINARY = Pattern.compile(
-                "(?!(?=.*\\p{Lu})(?=.*\\p{Ll}).*\\d)(?:(?:\\p{Ll}{0,15}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+\\d{0,4}+"
-                        + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,12}+|\\p{Alnum}{1,4}+)(?:[-_./:, ]++|$))++");
+        private static final Pattern ORDINARY =
+                Pattern.compile("(?:(?:\\p{Ll}{0,20}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+V?\\d{0,4}+"
+                        + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,10}+[a-z]?|[a-z]\\d{1,2}[a-z])(?:[-_./:, ]++|$))++");
+
+        /** People don't mix both cases with digits, except in a version, and their words have vowels. */
+        private static final Pattern GENERATED =
+                Pattern.compile("^(?=.*\\p{Lu})(?=.*\\p{Ll}).*(?<![Vv\\d])\\d|(?i:[b-df-hj-np-tv-xz]{7})");
 
         private static final int MIN_TOKEN_LENGTH = 6;
 
@@ -2756,7 +2771,7 @@ public class CreateTopic implements Callable<Integer> {
         private static Reach safeReachOf(String value) {
             if (COMMON.matcher(value).matches()) {
                 return Reach.IN_PLACE;
-            } else if (ORDINARY.matcher(value).matches()) {
+            } else if (isOrdinary(value)) {
                 return Reach.IN_FOREIGN_TEXT;
             }
             return value.matches("[\\w.-]++") ? Reach.IN_OWN_TEXT : Reach.EVERYWHERE;
@@ -2764,8 +2779,12 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Returns true if the value is too unusual to occur in other text by chance. */
         static boolean isToken(String value) {
-            return value.length() >= MIN_TOKEN_LENGTH
-                    && !ORDINARY.matcher(value).matches();
+            return value.length() >= MIN_TOKEN_LENGTH && !isOrdinary(value);
+        }
+
+        private static boolean isOrdinary(String value) {
+            return ORDINARY.matcher(value).matches()
+                    && !GENERATED.matcher(value).find();
         }
 
         static String withoutQuotes(String value) {
@@ -2788,7 +2807,8 @@ public class CreateTopic implements Callable<Integer> {
             String whole = context.isEmpty() ? other : context + other;
             StringBuilder hidden = new StringBuilder();
             int copiedUpTo = context.length();
-            Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
+            int start = text.startsWith(anchor) ? whole.indexOf(anchor, copiedUpTo) : copiedUpTo;
+            Matcher match = pattern.matcher(whole).region(start, whole.length());
             while (match.find()) {
                 if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
                     hidden.append(whole, copiedUpTo, match.start()).append(MASK);
@@ -2805,8 +2825,9 @@ public class CreateTopic implements Callable<Integer> {
                 return true;
             }
 
-            boolean isLed = (lead.endsWith("=") || lead.endsWith(":"))
-                    && GENERAL_LEAD.matcher(lead).find();
+            boolean isAssigned = lead.endsWith("=") || lead.endsWith(":");
+            boolean isLed = lead.equals("--password ")
+                    || (isAssigned && GENERAL_LEAD.matcher(lead).find());
             for (String known : leads) {
                 isLed |= lead.endsWith(known);
             }

@@ -47,6 +47,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.IntStream;
@@ -213,6 +214,7 @@ public class KillNode implements Callable<Integer> {
     }
 
     public static void main(String... args) {
+        ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
@@ -1470,7 +1472,10 @@ public class KillNode implements Callable<Integer> {
             String known = runtime == RuntimeKind.DOCKER ? addresses + "," + LabCluster.DEFAULT_ADDRESSES : addresses;
             String given = clients.addresses();
             if (!LabCluster.leadsTo(known, given)) {
-                String advice = "To inject a fault into its nodes, specify --kill-command.";
+                String advice = "To inject a fault into its nodes, specify --kill-command."
+                        + (given.equals(System.getenv("KAFKA_BOOTSTRAP"))
+                                ? " For the local cluster, unset KAFKA_BOOTSTRAP."
+                                : "");
                 throw new Exit(REFUSED, given + " isn't the local cluster. " + advice);
             }
 
@@ -3652,12 +3657,12 @@ public class KillNode implements Callable<Integer> {
     /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
     public record KafkaSecrets(Secrets secrets) {
         private static final Pattern SECRET_NAME =
-                Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
+                Pattern.compile("(?i)(password|passwd|passphrase|(?<![a-z])(pass|sig)|pwd|secret"
                         + "|token|credentials?|authorization|user.info"
                         + "|(api|access|account|private|secret|master).?key)\\d*$");
 
         private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
-        private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
+        private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)(?:\\s*+=|(?<=password):)\\s*+");
         private static final Pattern VALUE = Pattern.compile(QUOTED + "|[^\\s;&]++");
 
         private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]++");
@@ -3681,7 +3686,7 @@ public class KillNode implements Callable<Integer> {
         void addArguments(List<String> arguments) {
             String previous = "";
             for (String argument : arguments) {
-                if (previous.matches("--[\\w.-]+")
+                if (previous.matches("-[\\w.-]+")
                         && SECRET_NAME.matcher(previous).find()) {
                     secrets.add(previous + " ", argument);
                 }
@@ -3700,9 +3705,10 @@ public class KillNode implements Callable<Integer> {
             Matcher setting = NAME.matcher(text);
             while (setting.find()) {
                 String name = setting.group(1);
+                boolean isKeyInUrl = name.equals("key") && text.contains("://");
                 if (name.endsWith("jaas.config")) {
                     addIfMalformedJaas(setting.group(), text.substring(setting.end()));
-                } else if (isSecret(name) || (isJaas && name.startsWith("user_"))) {
+                } else if (isSecret(name) || isKeyInUrl || (isJaas && name.startsWith("user_"))) {
                     addValue(text, setting, isJaas);
                 }
             }
@@ -3714,6 +3720,10 @@ public class KillNode implements Callable<Integer> {
             Matcher value = VALUE.matcher(rest);
             if (value.lookingAt()) {
                 secrets.add(lead, value.group());
+            }
+
+            if (lead.contains("user.info")) {
+                secrets.add(lead, rest.substring(rest.indexOf(':') + 1));
             }
 
             // Outside JAAS, nothing has to be quoted, so the value may last until the next parameter or the end.
@@ -4212,7 +4222,7 @@ public class KillNode implements Callable<Integer> {
         /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
         public void printSentence(String sentence) {
             if (!json) {
-                out.println(wrapForStdout(printable(secrets.hideInOwnText(sentence))));
+                out.println(wrapForStdout(printable(secrets.hideInData(sentence))));
             }
         }
 
@@ -4604,6 +4614,97 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
+     * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
+     * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a
+     * channel does.
+     */
+    public static final class ReleasablePipe extends OutputStream {
+        private static final long MAX_WAIT_NANOS = 3_000_000_000L;
+        private static final long CHECK_INTERVAL_NANOS = 20_000_000;
+
+        private final FileDescriptor descriptor;
+        private volatile FileChannel channel;
+        private volatile boolean isWriting;
+        private volatile boolean isReleased;
+
+        private ReleasablePipe(FileDescriptor descriptor) {
+            this.descriptor = descriptor;
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> Daemons.start("release-pipe", this::releaseIfBlocked)));
+        }
+
+        /** Replaces both streams if stdout is a pipe. Call this before anything else uses them. */
+        public static void install() {
+            if (Output.stdoutType().stream().anyMatch(type -> type == Output.PIPE || type == Output.SOCKET)) {
+                System.setOut(new PrintStream(new ReleasablePipe(FileDescriptor.out)));
+                System.setErr(new PrintStream(new ReleasablePipe(FileDescriptor.err)));
+            }
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
+        }
+
+        /** An interrupt closes the channel too, but it must not cost any output. */
+        @Override
+        public synchronized void write(byte[] bytes, int start, int length) throws IOException {
+            ByteBuffer remaining = ByteBuffer.wrap(bytes, start, length);
+            boolean wasInterrupted = false;
+            try {
+                while (remaining.hasRemaining() && !isReleased) {
+                    wasInterrupted |= Thread.interrupted();
+                    writeSome(remaining);
+                }
+            } finally {
+                isWriting = false;
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        private void writeSome(ByteBuffer remaining) throws IOException {
+            if (channel == null || !channel.isOpen()) {
+                channel = new FileOutputStream(descriptor) {
+                    @Override
+                    public void close() {
+                        // The descriptor stays open for the next channel.
+                    }
+                }.getChannel();
+            }
+
+            try {
+                isWriting = true;
+                if (channel.write(remaining) == 0) {
+                    LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+                }
+            } catch (ClosedChannelException interruptedOrReleased) {
+                // The buffer's position shows how much has been written.
+            }
+        }
+
+        private void releaseIfBlocked() {
+            long waitedNanos = 0;
+            while (waitedNanos < MAX_WAIT_NANOS) {
+                LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+                waitedNanos += isWriting ? CHECK_INTERVAL_NANOS : 0;
+            }
+
+            // If both streams share the pipe, this warning blocks until stderr is released too.
+            Daemons.start(
+                    "warning",
+                    () -> System.err.println("The rest of the output was dropped, because its reader is too slow."));
+            isReleased = true;
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /**
      * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
      */
     public record RoundTrip(int ms) {
@@ -4801,6 +4902,12 @@ public class KillNode implements Callable<Integer> {
 
             Exit exit = Failures.toExit(problem, connection.clusterName());
             output.say("%s", exit.getMessage());
+            if (exit.code == UNREACHABLE
+                    && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
+                    && !LabCluster.isAt(connection.bootstrapServer)
+                    && LabCluster.isRunning()) {
+                output.say("That address comes from KAFKA_BOOTSTRAP. To use the local cluster, unset the variable.");
+            }
             if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
                 suggestLabAddresses(connection.bootstrapServer);
             }
@@ -4855,7 +4962,7 @@ public class KillNode implements Callable<Integer> {
                 + "|(?<![a-z])(?:pwd|pw|auth|sig))|(?<=[a-z])Pwd)"
                 + "(?:\\d+|Value|[_.-][\\w.-]{1,40})?"
                 + "(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms|topic|limit|serializer|field"
-                + "|host|port|sock|server|location|mechanism|method|mode|protocol|class))";
+                + "|addr|address|host|port|sock|server|location|mechanism|method|mode|protocol|class))";
 
         /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
         private static final String KEY =
@@ -4943,19 +5050,21 @@ public class KillNode implements Callable<Integer> {
                 "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
         /** Matches the text before a value if it plainly says that the value is a secret. */
-        private static final Pattern PLAIN_NAME =
-                Pattern.compile("(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+        private static final Pattern PLAIN_NAME = Pattern.compile(
+                "(?i)^://|(?:\\s-[a-z]*u|user) *['\"]?[^\\s:]*:\\W*$|(?:secret|token)_(?:prod|dev|test|ci|value)"
+                        + "|pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
                         + "|credentials?|bearer|masterauth"
                         + "|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
         /** Any other name with these words, and any other header, may just as well precede a topic's name. */
         private static final Pattern VAGUE_NAME =
                 Pattern.compile("(?i:key|auth|sig|webhook|secret|token|credential|bearer)" + "[\\w.-]*+\\W*$|(?<!\\S)"
-                        + HEADER_OPTION + "\\b");
+                        + HEADER_OPTION + "[ ='\"\\\\]*+[\\w-]+:\\W*$");
 
         /** Matches a server without credentials or a path, or the placeholder of a dependency. */
-        private static final Pattern ADDRESS = Pattern.compile(
-                "(?:\\w+://)?(?:localhost|(?:\\d+\\.){3}\\d+|[\\w.-]+:\\d{2,5}|\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?)/?");
+        private static final Pattern ADDRESS =
+                Pattern.compile("\\w+://[\\w.-]+(?::\\d+)?/?|(?:\\w+://)?\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?"
+                        + "|(?:localhost|\\[[\\p{XDigit}:]+]|(?:[a-z\\d-]{1,20}\\.){2,5}[a-z\\d]{1,8})(?::\\d+)?");
 
         private static final Pattern SECRET_VARIABLE =
                 Pattern.compile("(?!PWD$).*(?:" + SETTING + "|" + LOGIN_HEADER + ")");
@@ -5108,9 +5217,13 @@ public class KillNode implements Callable<Integer> {
                         + "|secret|example|broker|client|producer|consumer|localhost");
 
         /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
-        private static final Pattern ORDINARY = Pattern.compile(
-                "(?!(?=.*\\p{Lu})(?=.*\\p{Ll}).*\\d)(?:(?:\\p{Ll}{0,15}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+\\d{0,4}+"
-                        + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,12}+|\\p{Alnum}{1,4}+)(?:[-_./:, ]++|$))++");
+        private static final Pattern ORDINARY =
+                Pattern.compile("(?:(?:\\p{Ll}{0,20}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+V?\\d{0,4}+"
+                        + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,10}+[a-z]?|[a-z]\\d{1,2}[a-z])(?:[-_./:, ]++|$))++");
+
+        /** People don't mix both cases with digits, except in a version, and their words have vowels. */
+        private static final Pattern GENERATED =
+                Pattern.compile("^(?=.*\\p{Lu})(?=.*\\p{Ll}).*(?<![Vv\\d])\\d|(?i:[b-df-hj-np-tv-xz]{7})");
 
         private static final int MIN_TOKEN_LENGTH = 6;
 
@@ -5159,7 +5272,7 @@ public class KillNode implements Callable<Integer> {
         private static Reach safeReachOf(String value) {
             if (COMMON.matcher(value).matches()) {
                 return Reach.IN_PLACE;
-            } else if (ORDINARY.matcher(value).matches()) {
+            } else if (isOrdinary(value)) {
                 return Reach.IN_FOREIGN_TEXT;
             }
             return value.matches("[\\w.-]++") ? Reach.IN_OWN_TEXT : Reach.EVERYWHERE;
@@ -5167,8 +5280,12 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns true if the value is too unusual to occur in other text by chance. */
         static boolean isToken(String value) {
-            return value.length() >= MIN_TOKEN_LENGTH
-                    && !ORDINARY.matcher(value).matches();
+            return value.length() >= MIN_TOKEN_LENGTH && !isOrdinary(value);
+        }
+
+        private static boolean isOrdinary(String value) {
+            return ORDINARY.matcher(value).matches()
+                    && !GENERATED.matcher(value).find();
         }
 
         static String withoutQuotes(String value) {
@@ -5198,7 +5315,8 @@ public class KillNode implements Callable<Integer> {
             String whole = context.isEmpty() ? other : context + other;
             StringBuilder hidden = new StringBuilder();
             int copiedUpTo = context.length();
-            Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
+            int start = text.startsWith(anchor) ? whole.indexOf(anchor, copiedUpTo) : copiedUpTo;
+            Matcher match = pattern.matcher(whole).region(start, whole.length());
             while (match.find()) {
                 if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
                     hidden.append(whole, copiedUpTo, match.start()).append(MASK);
@@ -5215,8 +5333,9 @@ public class KillNode implements Callable<Integer> {
                 return true;
             }
 
-            boolean isLed = (lead.endsWith("=") || lead.endsWith(":"))
-                    && GENERAL_LEAD.matcher(lead).find();
+            boolean isAssigned = lead.endsWith("=") || lead.endsWith(":");
+            boolean isLed = lead.equals("--password ")
+                    || (isAssigned && GENERAL_LEAD.matcher(lead).find());
             for (String known : leads) {
                 isLed |= lead.endsWith(known);
             }

@@ -156,6 +156,11 @@ public class Lab implements Callable<Integer> {
                 named.get().describe() + ", but the lab tests a local cluster unless you add --runtime external.";
         Cli.require(!named.get().isTyped(), problem);
         common.say("Warning: %s", problem);
+
+        // The other cluster's credentials would keep the clients from reaching the containers.
+        if (!common.isTyped("--command-config")) {
+            common.options.commandConfig = null;
+        }
     }
 
     private LabRun newRun(boolean isWholeCommand) {

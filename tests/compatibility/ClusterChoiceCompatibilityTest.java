@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 
 /** Shows how each version treats a variable that names another cluster. Picocli reads it from a system property. */
-@Tag("slow")
+@Tag("releases")
 class ClusterChoiceCompatibilityTest {
     @BeforeEach
     void setVariable() {

@@ -206,13 +206,14 @@ class ResilientSenderTest {
     }
 
     @Test
-    void anErrorReportsItsRecordsOwnWait() {
+    void anErrorReportsItsRecordsOwnWait() throws Exception {
         Report report = report();
 
         report.onResult(new Result("p", 3, 1, ResilientProducer.Outcome.ACKNOWLEDGED, 0, 0, 5, null));
         report.onResult(new Result(
                 "p", 2, 1, ResilientProducer.Outcome.INDETERMINATE, 1, -1, 8_000_000, new TimeoutException()));
 
+        TestCluster.await("both lines", () -> out.toString().matches("(.*\n){2}"));
         assertEquals("Sent: 3\nError sending 2: no acknowledgement for 8.0 s\n", out.toString());
     }
 

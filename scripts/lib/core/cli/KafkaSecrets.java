@@ -9,12 +9,13 @@ import org.apache.kafka.common.config.ConfigDef;
 
 /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
 public record KafkaSecrets(Secrets secrets) {
-    private static final Pattern SECRET_NAME = Pattern.compile("(?i)(password|passwd|passphrase|[._-](pass|pwd)|secret"
-            + "|token|credentials?|authorization|user.info"
-            + "|(api|access|account|private|secret|master).?key)\\d*$");
+    private static final Pattern SECRET_NAME =
+            Pattern.compile("(?i)(password|passwd|passphrase|(?<![a-z])(pass|sig)|pwd|secret"
+                    + "|token|credentials?|authorization|user.info"
+                    + "|(api|access|account|private|secret|master).?key)\\d*$");
 
     private static final String QUOTED = "\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'";
-    private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)\\s*+=\\s*+");
+    private static final Pattern NAME = Pattern.compile("(?<![\\w.-])([\\w.-]++)(?:\\s*+=|(?<=password):)\\s*+");
     private static final Pattern VALUE = Pattern.compile(QUOTED + "|[^\\s;&]++");
 
     private static final Pattern JAAS_WORD = Pattern.compile("[\\w$.-]++");
@@ -38,7 +39,7 @@ public record KafkaSecrets(Secrets secrets) {
     void addArguments(List<String> arguments) {
         String previous = "";
         for (String argument : arguments) {
-            if (previous.matches("--[\\w.-]+") && SECRET_NAME.matcher(previous).find()) {
+            if (previous.matches("-[\\w.-]+") && SECRET_NAME.matcher(previous).find()) {
                 secrets.add(previous + " ", argument);
             }
             addSetting(argument);
@@ -56,9 +57,10 @@ public record KafkaSecrets(Secrets secrets) {
         Matcher setting = NAME.matcher(text);
         while (setting.find()) {
             String name = setting.group(1);
+            boolean isKeyInUrl = name.equals("key") && text.contains("://");
             if (name.endsWith("jaas.config")) {
                 addIfMalformedJaas(setting.group(), text.substring(setting.end()));
-            } else if (isSecret(name) || (isJaas && name.startsWith("user_"))) {
+            } else if (isSecret(name) || isKeyInUrl || (isJaas && name.startsWith("user_"))) {
                 addValue(text, setting, isJaas);
             }
         }
@@ -70,6 +72,10 @@ public record KafkaSecrets(Secrets secrets) {
         Matcher value = VALUE.matcher(rest);
         if (value.lookingAt()) {
             secrets.add(lead, value.group());
+        }
+
+        if (lead.contains("user.info")) {
+            secrets.add(lead, rest.substring(rest.indexOf(':') + 1));
         }
 
         // Outside JAAS, nothing has to be quoted, so the value may last until the next parameter or the end.

@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
 public final class LogMasker {
     private static final int BLOCK_BYTES = 1 << 16;
 
+    /** Each secret in a line is compared with each of its IDs. */
+    private static final int MAX_IDS_PER_LINE = 100;
+
     private final Secrets secrets;
     private final List<Pattern> idPatterns;
     private final BooleanSupplier isOutOfTime;
@@ -64,7 +67,7 @@ public final class LogMasker {
 
                 int start = 0;
                 for (int i = 0; i < block.length; i++) {
-                    if (block[i] == '\n') {
+                    if (block[i] == '\n' || block[i] == '\r') {
                         line.write(block, start, i + 1 - start);
                         differs |= moveMasked(line, out);
                         start = i + 1;
@@ -94,7 +97,7 @@ public final class LogMasker {
     private Set<String> namesIn(String line) {
         Set<String> names = new HashSet<>(secrets.typedNames);
         idPatterns.stream()
-                .flatMap(pattern -> pattern.matcher(line).results())
+                .flatMap(pattern -> pattern.matcher(line).results().limit(MAX_IDS_PER_LINE))
                 .map(match -> match.group(1))
                 .filter(id -> id != null && !id.contains(" "))
                 .forEach(names::add);

@@ -90,7 +90,7 @@ public class Output {
     /** Prints prose as a part of the result. On a terminal, it is wrapped between words. */
     public void printSentence(String sentence) {
         if (!json) {
-            out.println(wrapForStdout(printable(secrets.hideInOwnText(sentence))));
+            out.println(wrapForStdout(printable(secrets.hideInData(sentence))));
         }
     }
 

@@ -188,6 +188,12 @@ public final class Runner {
 
         Exit exit = Failures.toExit(problem, connection.clusterName());
         output.say("%s", exit.getMessage());
+        if (exit.code == UNREACHABLE
+                && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
+                && !LabCluster.isAt(connection.bootstrapServer)
+                && LabCluster.isRunning()) {
+            output.say("That address comes from KAFKA_BOOTSTRAP. To use the local cluster, unset the variable.");
+        }
         if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
             suggestLabAddresses(connection.bootstrapServer);
         }

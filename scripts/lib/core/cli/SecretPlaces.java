@@ -29,7 +29,7 @@ public final class SecretPlaces {
             + "|(?<![a-z])(?:pwd|pw|auth|sig))|(?<=[a-z])Pwd)"
             + "(?:\\d+|Value|[_.-][\\w.-]{1,40})?"
             + "(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms|topic|limit|serializer|field"
-            + "|host|port|sock|server|location|mechanism|method|mode|protocol|class))";
+            + "|addr|address|host|port|sock|server|location|mechanism|method|mode|protocol|class))";
 
     /** The exceptions are the keys of records and rows. A plain "key" is secret only in a URL. */
     private static final String KEY = "(?<!(?i:input|output|print|parse|partition|message|record|routing|primary|sort"
@@ -115,18 +115,20 @@ public final class SecretPlaces {
             "(?i:(?:bearer|basic|apikey|token) +|[a-z_-]+=)?" + PLACEHOLDERS + "|(?i:bearer|basic|apikey)? *");
 
     /** Matches the text before a value if it plainly says that the value is a secret. */
-    private static final Pattern PLAIN_NAME =
-            Pattern.compile("(?i)pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
+    private static final Pattern PLAIN_NAME = Pattern.compile(
+            "(?i)^://|(?:\\s-[a-z]*u|user) *['\"]?[^\\s:]*:\\W*$|(?:secret|token)_(?:prod|dev|test|ci|value)"
+                    + "|pass|pwd|-cli\\s|authorization|cookie|-----BEGIN|(?:secret|token"
                     + "|credentials?|bearer|masterauth"
                     + "|(?:api|access|private|account|secret)[._-]?key(?:_base)?)\\d*\\W*$");
 
     /** Any other name with these words, and any other header, may just as well precede a topic's name. */
     private static final Pattern VAGUE_NAME = Pattern.compile("(?i:key|auth|sig|webhook|secret|token|credential|bearer)"
-            + "[\\w.-]*+\\W*$|(?<!\\S)" + HEADER_OPTION + "\\b");
+            + "[\\w.-]*+\\W*$|(?<!\\S)" + HEADER_OPTION + "[ ='\"\\\\]*+[\\w-]+:\\W*$");
 
     /** Matches a server without credentials or a path, or the placeholder of a dependency. */
-    private static final Pattern ADDRESS = Pattern.compile(
-            "(?:\\w+://)?(?:localhost|(?:\\d+\\.){3}\\d+|[\\w.-]+:\\d{2,5}|\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?)/?");
+    private static final Pattern ADDRESS =
+            Pattern.compile("\\w+://[\\w.-]+(?::\\d+)?/?|(?:\\w+://)?\\{[a-z][\\w.-]*}(?:/[a-z/-]*)?"
+                    + "|(?:localhost|\\[[\\p{XDigit}:]+]|(?:[a-z\\d-]{1,20}\\.){2,5}[a-z\\d]{1,8})(?::\\d+)?");
 
     private static final Pattern SECRET_VARIABLE =
             Pattern.compile("(?!PWD$).*(?:" + SETTING + "|" + LOGIN_HEADER + ")");

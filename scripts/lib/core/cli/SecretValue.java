@@ -31,9 +31,13 @@ public final class SecretValue {
                     + "|secret|example|broker|client|producer|consumer|localhost");
 
     /** Matches words and numbers as people combine them in names, such as kafka01, e2e-orders or OrderService. */
-    private static final Pattern ORDINARY = Pattern.compile(
-            "(?!(?=.*\\p{Lu})(?=.*\\p{Ll}).*\\d)(?:(?:\\p{Ll}{0,15}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+\\d{0,4}+"
-                    + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,12}+|\\p{Alnum}{1,4}+)(?:[-_./:, ]++|$))++");
+    private static final Pattern ORDINARY =
+            Pattern.compile("(?:(?:\\p{Ll}{0,20}+(?:\\p{Lu}\\p{Ll}{1,15}+){0,6}+V?\\d{0,4}+"
+                    + "|\\p{Lu}{1,15}+\\d{0,4}+|\\d{1,10}+[a-z]?|[a-z]\\d{1,2}[a-z])(?:[-_./:, ]++|$))++");
+
+    /** People don't mix both cases with digits, except in a version, and their words have vowels. */
+    private static final Pattern GENERATED =
+            Pattern.compile("^(?=.*\\p{Lu})(?=.*\\p{Ll}).*(?<![Vv\\d])\\d|(?i:[b-df-hj-np-tv-xz]{7})");
 
     private static final int MIN_TOKEN_LENGTH = 6;
 
@@ -82,7 +86,7 @@ public final class SecretValue {
     private static Reach safeReachOf(String value) {
         if (COMMON.matcher(value).matches()) {
             return Reach.IN_PLACE;
-        } else if (ORDINARY.matcher(value).matches()) {
+        } else if (isOrdinary(value)) {
             return Reach.IN_FOREIGN_TEXT;
         }
         return value.matches("[\\w.-]++") ? Reach.IN_OWN_TEXT : Reach.EVERYWHERE;
@@ -90,7 +94,11 @@ public final class SecretValue {
 
     /** Returns true if the value is too unusual to occur in other text by chance. */
     static boolean isToken(String value) {
-        return value.length() >= MIN_TOKEN_LENGTH && !ORDINARY.matcher(value).matches();
+        return value.length() >= MIN_TOKEN_LENGTH && !isOrdinary(value);
+    }
+
+    private static boolean isOrdinary(String value) {
+        return ORDINARY.matcher(value).matches() && !GENERATED.matcher(value).find();
     }
 
     static String withoutQuotes(String value) {
@@ -120,7 +128,8 @@ public final class SecretValue {
         String whole = context.isEmpty() ? other : context + other;
         StringBuilder hidden = new StringBuilder();
         int copiedUpTo = context.length();
-        Matcher match = pattern.matcher(whole).region(copiedUpTo, whole.length());
+        int start = text.startsWith(anchor) ? whole.indexOf(anchor, copiedUpTo) : copiedUpTo;
+        Matcher match = pattern.matcher(whole).region(start, whole.length());
         while (match.find()) {
             if (isInPlace(whole, match) || isWithinReach(whole, match, needed, visibleNames)) {
                 hidden.append(whole, copiedUpTo, match.start()).append(MASK);
@@ -136,8 +145,9 @@ public final class SecretValue {
             return true;
         }
 
-        boolean isLed = (lead.endsWith("=") || lead.endsWith(":"))
-                && GENERAL_LEAD.matcher(lead).find();
+        boolean isAssigned = lead.endsWith("=") || lead.endsWith(":");
+        boolean isLed = lead.equals("--password ")
+                || (isAssigned && GENERAL_LEAD.matcher(lead).find());
         for (String known : leads) {
             isLed |= lead.endsWith(known);
         }

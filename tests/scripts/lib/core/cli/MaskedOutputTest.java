@@ -123,10 +123,10 @@ class MaskedOutputTest {
     @Test
     void aNameStaysVisibleEvenIfItLooksLikeASecret() {
         String topic = "8f3a9c2b7d1e4f60a1b2c3d4";
-        Secrets secrets = ProgramSecrets.in(List.of(topic, "password=orders-v2", "token=Other-v2"), Map.of());
+        Secrets secrets = ProgramSecrets.in(List.of(topic, "password=orders-v2", "token=Other-42"), Map.of());
         secrets.typedNames.addAll(List.of(topic, "orders-v2"));
 
-        assertEquals(topic + " orders-v2 ***", secrets.hideInOwnText(topic + " orders-v2 Other-v2"));
+        assertEquals(topic + " orders-v2 ***", secrets.hideInOwnText(topic + " orders-v2 Other-42"));
         assertEquals("password=***", secrets.hideInOwnText("password=orders-v2"));
     }
 

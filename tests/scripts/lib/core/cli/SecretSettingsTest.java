@@ -48,6 +48,9 @@ class SecretSettingsTest {
                 "--command-property=vendor.api.key=%s",
                 "acks=1 ssl.key.password=%s linger.ms=5",
                 "kafka://user:%s@host:9092",
+                "ssl.key.password: %s",
+                "url=http://localhost/token?key=%s",
+                "sasl.jaas.config=a.Module required pass=\"%1$s\" dbPwd=\"%1$s\";",
                 "a:9092,user:%s@host:9092",
                 "schema.registry.url=http:/" + "/%s@localhost/",
                 "sasl.oauthbearer.token.endpoint.url=http://localhost/token?client_secret=%s&scope=a",
@@ -76,6 +79,9 @@ class SecretSettingsTest {
                 "127.0.0.1",
                 "OrderService",
                 "EU_WEST_1",
+                "OrdersV2",
+                "[::1]:8060",
+                "internationalization",
                 "e2e.orders.v2",
                 "http://localhost:8080/realms/shop")) {
             String line = "[" + value + "] http://" + value + ":8060/ key=" + value;
@@ -91,8 +97,14 @@ class SecretSettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"STRIPE_KEY", "SHOP_AUTH", "API_TOKEN", "WEBHOOK"})
     void aRealTokenIsMaskedInALogUnderAVagueName(String name) {
-        for (String token :
-                List.of(TOKEN, "3f9a1c77e2b04d58", "dXNlcjpwYXNz", "550e8400-e29b-41d4-a716-446655440000")) {
+        for (String token : List.of(
+                TOKEN,
+                "3f9a1c77e2b04d58",
+                "dXNlcjpwYXNz",
+                "ABCD-EF12-3G4H-9K2M",
+                "qzkxjwpvmtrbhd",
+                "xoxb-123456789012-123456789012-abcdefghijkl",
+                "550e8400-e29b-41d4-a716-446655440000")) {
             assertEquals("GET /bot***/send", inVariable(name, token).hide("GET /bot" + token + "/send"));
         }
     }
@@ -130,5 +142,25 @@ class SecretSettingsTest {
         assertEquals(true, ProgramSecrets.mayBeSame(stored, "PARTITION_KEY=order app shop.events"));
         assertEquals(true, ProgramSecrets.mayBeSame("PARTITION_KEY=order app shop.events", stored));
         assertEquals(false, ProgramSecrets.mayBeSame(stored, "PARTITION_KEY=order app --fast shop.events"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "app postgres://keycloak:hunter2@db/x",
+                "curl -H 'Accept: x' -u bob:hunter2 localhost",
+                "curl -u author:hunter2 localhost",
+                "JWT_SECRET_PROD=hunter2 app",
+                "app basic.auth.user.info=bob:hunter2"
+            })
+    void theWordsAroundAPasswordDoNotMakeItAGuess(String command) {
+        assertEquals(
+                "tried ***", ProgramSecrets.in(List.of("--", command), Map.of()).hide("tried hunter2"));
+    }
+
+    @Test
+    void aUserWithANumericPasswordIsNotAnAddress() {
+        assertEquals("app --auth ***", ProgramSecrets.mask("app --auth admin:12345"));
+        assertEquals("***", inSettings("-password", TOKEN).hide(TOKEN));
     }
 }

@@ -112,7 +112,8 @@ class DockerFaultsTest {
 
     /** The dead node's replicas are read as well, on the disk of its container. */
     private static void assertReplicasAreTheSame() throws Exception {
-        String elsewhere = TestCluster.HOME.resolve("none").toString();
+        Path empty = Files.createTempDirectory(TestCluster.HOME, "elsewhere");
+        String elsewhere = empty.toString();
         TestCluster.Run run = TestCluster.run(CheckReplicas::run, "--topic", TOPIC, "--data-dir", elsewhere, "--json");
         assertEquals(0, run.code(), run.toString());
         Map<String, Object> verdict = run.events().get(0);

@@ -310,6 +310,10 @@ public final class LocalCluster {
             common.options.commandConfig = clientFile;
         } else if (cluster.exists()) {
             common.useOnly(cluster.shape().bootstrap(), hasOwnSettings ? common.options.commandConfig : null);
+        } else if (Files.isDirectory(dataDir)) {
+            // With an empty directory, check-replicas fetches the replicas instead of reading the disks.
+            String used = common.clients().addresses();
+            common.say("Warning: there is no cluster in %s, so the command uses the one at %s.", dataDir, used);
         } else {
             throw new Cli.Exit(Cli.UNREACHABLE, "There is no cluster in " + dataDir + ". Check --data-dir.");
         }

@@ -2736,7 +2736,8 @@ public class ResilientProducer implements Callable<Integer> {
         /**
          * Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text.
          *
-         * @param runsProgram true if the words after "--" are a program and its own arguments, which must not change
+         * @param runsProgram true if the words after "--" are a program and its own arguments. Among those, only a
+         *     doubled "@" before the name of an existing file changes, and becomes a single one.
          */
         static String[] expandFiles(Consumer<String> onEmptyFile, boolean runsProgram, String... arguments) {
             List<String> expanded = new ArrayList<>();

@@ -199,4 +199,13 @@ class IntendedClusterTest {
 
         assertTrue(err.startsWith("Warning: " + option.split("=")[0] + " has no effect, because "), err);
     }
+
+    @Test
+    void theLabLeavesOutTheCredentialsOfTheClusterThatItIgnores() throws Exception {
+        name("KAFKA_COMMAND_CONFIG", "localhost:1");
+        Lab lab = new Lab();
+
+        lab.common.run(lab, TestCluster.quiet(), TestCluster.quiet(), "--scenario=no-such-file");
+        assertNull(lab.common.options.commandConfig);
+    }
 }

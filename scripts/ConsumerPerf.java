@@ -40,6 +40,7 @@ import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.Contact;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.StandardStream;
@@ -208,7 +209,7 @@ class ConsumerPerf implements Callable<Integer> {
         check();
         Properties properties = properties();
         common.nameCluster(properties); // where a group commits
-        common.options.clientsFor(properties).usableAddresses();
+        Contact.withBroker(common.options.clientsFor(properties)).close();
         Consumer<ByteBuffer, ByteBuffer> consumer = consumer(properties);
         try {
             connect(consumer);

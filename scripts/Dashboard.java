@@ -87,7 +87,7 @@ public class Dashboard implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LocalCluster.connectIfTyped(home.dataDir, common);
-        if (inputs.isEmpty()) common.clients().usableAddresses();
+        if (inputs.isEmpty()) common.requireReachable();
         Report report = report();
         List<ReportRun> runs =
                 inputs.isEmpty() ? List.of(new ReportRun("live")) : RunInputs.open(inputs, RunInputs.Reading.FOLLOWED);
@@ -95,7 +95,6 @@ public class Dashboard implements Callable<Integer> {
         return report.serve(runs, () -> {
             watch("cluster", Duration.ofSeconds(1), () -> watchCluster(runs.get(0)));
             watch("nodes", Duration.ofSeconds(3), this::watchNodes);
-            watch("voters", Duration.ofMillis(500), this::watchVoters);
             watch(
                     "topics",
                     Duration.ofMillis(500),
@@ -133,6 +132,11 @@ public class Dashboard implements Callable<Integer> {
         var watcher = new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
         watcher.watchUntil(() -> false, new WatchIsr.Events(connection::emit) {
             @Override
+            public void onQuorum(WatchIsr.QuorumSample quorum) {
+                cluster.updateVoters(quorum);
+            }
+
+            @Override
             public void onSnapshot(WatchIsr.Snapshot snapshot) {
                 cluster.recordLeaderChanges(snapshot);
                 cluster.publish(snapshot);
@@ -151,10 +155,6 @@ public class Dashboard implements Callable<Integer> {
             if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
             Thread.sleep(300);
         }
-    }
-
-    private void watchVoters() throws Exception {
-        cluster.watchVoters(common.clients());
     }
 
     /** Unless the user chose the brokers, a watch finds them itself, because the cluster may start later. */

@@ -40,7 +40,6 @@ import java.nio.channels.*;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.nio.file.attribute.*;
-import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -53,15 +52,23 @@ import java.util.regex.*;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.*;
+import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,7 +83,8 @@ import picocli.CommandLine.TypeConversionException;
  * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
  * asks Kafka whether the quorum and the partitions would survive.
  *
- * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
+ * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "kill-node",
@@ -311,10 +319,10 @@ public class KillNode implements Callable<Integer> {
 
     // ---- The engine ----
 
-    private static final int PROBE_TIMEOUT_MS = 1_000;
-    private static final int QUERY_TIMEOUT_MS = 4_000;
     private static final int WAIT_INTERVAL_MS = 20;
-    private static final int RETRY_INTERVAL_MS = 100;
+    private static final int RETRY_INTERVAL_MS = 200;
+    private static final String QUORUM_DENIED =
+            "The quorum is unknown, because the principal needs DESCRIBE on the cluster.";
     private static final String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
 
     /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
@@ -426,7 +434,7 @@ public class KillNode implements Callable<Integer> {
                     throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
                 }
             }
-            return new Predictor(clients, Prober.of(clients), known, runtime.linkFaults()).predict(fault, nodes);
+            return new Predictor(clients, known, runtime.linkFaults()).predict(fault, nodes);
         }
 
         /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
@@ -460,12 +468,27 @@ public class KillNode implements Callable<Integer> {
         public void awaitResponses(List<Target> nodes) throws Exception {
             long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
             for (Target node : nodes) {
-                Prober prober = Prober.of(clients);
-                while (node.isSilent(prober)) {
+                while (!isBack(node, deadlineNanos)) {
                     runtime.requireAlive(node);
                     pause(deadlineNanos, node.name + " to respond. A broker can't finish starting without a quorum");
+                    Thread.sleep(RETRY_INTERVAL_MS);
                 }
             }
+        }
+
+        /**
+         * A controller's port may be behind a firewall, or need other credentials, so only a refusal counts against an
+         * external one. A rejection shows that a node is back only if no proxy can have sent it.
+         */
+        private boolean isBack(Target node, long deadlineNanos) {
+            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+            if (isExternal && !node.isBroker()) {
+                return Endpoint.knock(node.toNode()) != PortState.CLOSED;
+            }
+
+            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+            PortState port = NodeClient.check(clients, node.toNode(), (int) Math.min(remainingMs, clients.timeoutMs()));
+            return port == PortState.RESPONDS || (port == PortState.REJECTS && !isExternal);
         }
 
         public List<Target> resolve(List<String> targets) throws Exception {
@@ -1076,11 +1099,9 @@ public class KillNode implements Callable<Integer> {
             for (String name : List.of("port", "controllerPort")) {
                 if (fields.get(name) instanceof Integer port
                         && !Files.exists(directory.resolveSibling("links/rules"))) {
-                    try (Socket other = Endpoint.connect(new Node(-1, "127.0.0.1", port), PROBE_TIMEOUT_MS)) {
+                    if (Endpoint.knock(new Node(-1, "127.0.0.1", port)) == PortState.OPEN) {
                         String advice = "Find it with '" + OperatingSystem.portLookupCommand(port) + "' and stop it.";
                         throw new Exit(FAILED, "Another program is using port " + port + ". " + advice);
-                    } catch (ConnectException e) {
-                        // The port is free.
                     }
                 }
             }
@@ -1110,17 +1131,12 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public List<Target> nodes() throws Exception {
-            Prober prober = Prober.of(clients);
-            List<Node> voters;
-            List<Node> brokers;
-            try (ConnectedAdmin client = clients.connectAdmin(prober.roundTrip)) {
-                Admin admin = client.admin();
-                brokers = ClusterNodes.brokers(admin, clients.timeoutMs());
-                voters = new ArrayList<>(Quorum.query(admin, Quorum.attemptMs(clients, prober.roundTrip)).voters);
-                if (voters.stream().allMatch(Node::isEmpty)) {
-                    voters.addAll(readConfiguredVoters(admin, brokers, prober));
-                }
+            ClusterState state;
+            try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
+                state = observer.awaitVoters();
             }
+            List<Node> voters = state.voters();
+            List<Node> brokers = state.brokers();
 
             // If the voters are unknown, so are the roles of the brokers.
             Map<Integer, Target> nodes = new TreeMap<>();
@@ -1154,21 +1170,6 @@ public class KillNode implements Callable<Integer> {
         static Target target(Node node, String roles) {
             String name = String.format(Locale.ROOT, "kafka%02d", node.id());
             return new Target(node.id(), name, node.host(), node.port(), roles, State.UNKNOWN);
-        }
-
-        /** Some brokers, such as Kafka 2, lack the setting. Asking a silent one would take all of --timeout. */
-        private List<Node> readConfiguredVoters(Admin admin, List<Node> brokers, Prober prober)
-                throws InterruptedException {
-            for (Node broker : brokers) {
-                if (Endpoint.responds(broker, prober.timeoutMs(), clients.protocol())) {
-                    var settings = ClusterNodes.settings(
-                            admin, broker.id(), (int) clients.timeout().toMillis());
-                    if (settings.containsKey("controller.quorum.voters")) {
-                        return Voters.parseSetting(settings.get("controller.quorum.voters"));
-                    }
-                }
-            }
-            return List.of();
         }
 
         /** The host comes from the cluster and goes to a shell, so a value like -oProxyCommand=... is refused. */
@@ -1219,61 +1220,74 @@ public class KillNode implements Callable<Integer> {
     static final class EffectWatch implements AutoCloseable {
         private static final int POLL_INTERVAL_MS = 200;
 
-        /** A node is silent once it has missed this many probes, because a single one may meet a busy moment. */
-        private static final int MISSED_PROBES = 2;
-
         private final Clients clients;
         private final Plan plan;
-        private final Prober prober;
         private final Set<Integer> affectedIds = ConcurrentHashMap.newKeySet();
+        private volatile boolean isOver;
 
-        /** When each node that has responded will count as silent, unless it responds again. */
-        private final Map<Integer, Long> silenceDeadlinesNanos = new ConcurrentHashMap<>();
-
-        private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("effect-watch"));
-
-        /** What the other nodes report. The quorum is empty if no controller has responded. */
-        record View(List<Integer> unfencedBrokers, Optional<QuorumInfo> quorum) {
-            /** Returns true if the later view shows that the node has been fenced, replaced as leader, or silent. */
-            boolean showsEffectOn(int node, View later) {
-                if (unfencedBrokers.contains(node) && !later.unfencedBrokers.contains(node)) {
-                    return true;
-                } else if (quorum.isEmpty() || later.quorum.isEmpty()) {
-                    return false;
-                }
-
-                QuorumInfo before = quorum.get();
-                QuorumInfo after = later.quorum.get();
-                if (after.leaderEpoch() != before.leaderEpoch()) {
-                    // A new leader hasn't heard from any follower yet, so an election says nothing about those.
-                    return before.leaderId() == node && after.leaderEpoch() > before.leaderEpoch();
-                }
-                return Voters.followers(before).contains(node)
-                        && !Voters.followers(after).contains(node);
-            }
-
-            /** Returns true if the quorum has been lost, and the node is a voter without which it has no majority. */
-            boolean showsQuorumLostWith(int node, View later) {
-                Set<Integer> followers = quorum.map(Voters::followers).orElse(Set.of());
-                return later.quorum.isEmpty()
-                        && followers.contains(node)
-                        && (followers.size() - 1) * 2
-                                <= quorum.orElseThrow().voters().size();
-            }
-        }
-
-        EffectWatch(Clients clients, Plan plan) throws InterruptedException {
+        EffectWatch(Clients clients, Plan plan) {
             this.clients = clients;
             this.plan = plan;
-            prober = Prober.of(clients);
         }
 
         /** Returns once the state before the command is known. Only a change from that state is evidence. */
         void start() throws InterruptedException {
-            CountDownLatch ready = new CountDownLatch(plan.nodes.size() + 1);
-            plan.nodes.forEach(node -> threads.execute(() -> watchPort(node.toNode(), ready)));
-            threads.execute(() -> watchCluster(ready));
-            ready.await();
+            ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
+            Predicate<ClusterState> isQuorumKnown = now -> now.isConclusive()
+                    || (plan.activeController < 0 && now.ports().keySet().containsAll(ids(plan.nodes)));
+            try {
+                ClusterState before =
+                        observer.await(isQuorumKnown.and(ClusterState::hasTriedAllPorts), clients.timeout());
+                observer.takeDisconnected();
+                Daemons.start("effect-watch", () -> watch(observer, before));
+            } catch (InterruptedException e) {
+                observer.close();
+                throw e;
+            }
+        }
+
+        private void watch(ClusterObserver observer, ClusterState before) {
+            try (observer) {
+                while (!isOver) {
+                    Thread.sleep(POLL_INTERVAL_MS);
+                    ClusterState now = observer.poll(POLL_INTERVAL_MS);
+                    affectedIds.addAll(observer.takeDisconnected());
+                    ids(plan.nodes).stream()
+                            .filter(id -> showsEffectOn(id, before, now))
+                            .forEach(affectedIds::add);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        /** Returns true if the node's port has failed, or if the others have fenced it, replaced it, or miss it. */
+        static boolean showsEffectOn(int node, ClusterState before, ClusterState now) {
+            boolean hasResponded = before.portOf(node) == PortState.RESPONDS;
+            if ((hasResponded && now.portOf(node).hasFailed())
+                    || (isUnfenced(node, before) && !isUnfenced(node, now))) {
+                return true;
+            }
+
+            QuorumSample earlier = before.activeQuorum().orElse(null);
+            QuorumSample later = now.activeQuorum().orElse(null);
+            if (earlier == null || !earlier.followers().contains(node)) {
+                return false;
+            } else if (later == null) {
+                // A lost quorum speaks only for a node that is out of reach, and without which there is no majority.
+                boolean isNeeded =
+                        (earlier.followers().size() - 1) * 2 <= earlier.voters().size();
+                return now.status().isLeaderless() && !hasResponded && isNeeded;
+            }
+
+            // A new leader hasn't heard from any follower yet, so an election says nothing about those.
+            return later.epoch() > earlier.epoch()
+                    ? earlier.leader() == node
+                    : !later.followers().contains(node);
+        }
+
+        private static boolean isUnfenced(int node, ClusterState state) {
+            return state.brokers().stream().anyMatch(broker -> broker.id() == node && !broker.isFenced());
         }
 
         /** Waits until every node is affected or the time is up, and returns how long that took. */
@@ -1284,140 +1298,12 @@ public class KillNode implements Callable<Integer> {
         }
 
         boolean isAffected(Target node) {
-            noteSilence(node.id);
             return affectedIds.contains(node.id);
-        }
-
-        private void noteSilence(int node) {
-            Long deadlineNanos = silenceDeadlinesNanos.get(node);
-            if (deadlineNanos != null && System.nanoTime() - deadlineNanos > 0) {
-                affectedIds.add(node);
-            }
-        }
-
-        /**
-         * Keeps a connection open at all times, so that even the quickest restart breaks one. Each connection is
-         * replaced soon, because a broker or a load balancer may close an idle one.
-         */
-        private void watchPort(Node node, CountDownLatch ready) {
-            Optional<Socket> held = connectIfAlive(node);
-            ready.countDown();
-            try {
-                while (!threads.isShutdown() && !affectedIds.contains(node.id())) {
-                    Optional<Socket> next = connectIfAlive(node);
-                    if (held.isEmpty()) {
-                        Thread.sleep(POLL_INTERVAL_MS);
-                    } else if (!isOpen(held.get())) {
-                        affectedIds.add(node.id());
-                    }
-
-                    if (next.isPresent()) {
-                        Utils.closeQuietly(held.orElse(null), "connection");
-                        held = next;
-                    }
-                }
-            } catch (InterruptedException watchIsOver) {
-                // The connection is closed below.
-            } finally {
-                Utils.closeQuietly(held.orElse(null), "connection");
-            }
-        }
-
-        /** A paused or starting node keeps a connection without responding. A proxy without a node closes it. */
-        private Optional<Socket> connectIfAlive(Node node) {
-            long startNanos = System.nanoTime();
-            boolean responds = Endpoint.responds(node, prober.timeoutMs(), prober.protocol);
-            if (responds) {
-                // Behind a TLS proxy, even a successful probe takes a whole timeout.
-                long nowNanos = System.nanoTime();
-                long silenceNanos = TimeUnit.MILLISECONDS.toNanos(prober.timeoutMs()) * MISSED_PROBES;
-                noteSilence(node.id());
-                silenceDeadlinesNanos.put(node.id(), nowNanos + (nowNanos - startNanos) + silenceNanos);
-            }
-
-            try {
-                Socket socket = Endpoint.connect(node, prober.timeoutMs());
-                if (responds || isOpen(socket)) {
-                    return Optional.of(socket);
-                }
-                socket.close();
-            } catch (ConnectException refused) {
-                if (silenceDeadlinesNanos.containsKey(node.id())) {
-                    affectedIds.add(node.id());
-                }
-            } catch (IOException | IllegalArgumentException unreachable) {
-                // If the node has responded before, this becomes silence.
-            }
-            return Optional.empty();
-        }
-
-        /** Kafka sends nothing without a request, so a read ends early only if the connection does. */
-        private static boolean isOpen(Socket socket) {
-            try {
-                socket.setSoTimeout(POLL_INTERVAL_MS);
-                return socket.getInputStream().read() >= 0;
-            } catch (IOException e) {
-                return e instanceof SocketTimeoutException;
-            }
-        }
-
-        /** This finds a fault that clients don't see, and one on a controller that this machine can't reach. */
-        private void watchCluster(CountDownLatch ready) {
-            ConnectedAdmin client = null;
-            try {
-                View before;
-                try {
-                    client = clients.connectAdmin(prober.roundTrip);
-                    before = query(client.admin(), plan.activeController >= 0);
-                } finally {
-                    ready.countDown();
-                }
-
-                while (!threads.isShutdown()) {
-                    Thread.sleep(POLL_INTERVAL_MS);
-                    compare(before, client.admin());
-                }
-            } catch (ExecutionException | InterruptedException | RuntimeException e) {
-                // The ports are still being watched, and without evidence no fault is confirmed.
-            } finally {
-                Utils.closeQuietly(client, "admin client");
-            }
-        }
-
-        private void compare(View before, Admin admin) throws InterruptedException {
-            try {
-                View now = query(admin, before.quorum.isPresent());
-                for (Target node : plan.nodes) {
-                    // A request can time out for other reasons, so a lost quorum counts only for an unreachable node.
-                    boolean isHidden = !silenceDeadlinesNanos.containsKey(node.id);
-                    if (before.showsEffectOn(node.id, now) || isHidden && before.showsQuorumLostWith(node.id, now)) {
-                        affectedIds.add(node.id);
-                    }
-                }
-            } catch (ExecutionException noResponse) {
-                // The client tries another broker next time.
-            }
-        }
-
-        private View query(Admin admin, boolean asksForQuorum) throws ExecutionException, InterruptedException {
-            int timeoutMs = Quorum.attemptMs(clients, prober.roundTrip);
-            var brokers = admin.describeCluster(new DescribeClusterOptions().timeoutMs(timeoutMs));
-            List<Integer> unfenced = ClusterNodes.ids(brokers.nodes().get());
-            if (!asksForQuorum) {
-                return new View(unfenced, Optional.empty());
-            }
-
-            try {
-                var quorum = admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs));
-                return new View(unfenced, Optional.of(quorum.quorumInfo().get()));
-            } catch (ExecutionException noController) {
-                return new View(unfenced, Optional.empty());
-            }
         }
 
         @Override
         public void close() {
-            threads.shutdownNow();
+            isOver = true;
         }
     }
 
@@ -1494,8 +1380,8 @@ public class KillNode implements Callable<Integer> {
                     case "controller" -> chosen.add(named(String.valueOf(findController())));
                     case "random" -> {
                         List<Target> running = new ArrayList<>(known);
-                        Prober prober = Prober.of(clients);
-                        running.removeIf(node -> chosen.contains(node) || node.isGone(prober));
+                        running.removeAll(chosen);
+                        running.removeAll(findGone(clients, known));
                         Collections.shuffle(running);
                         running.stream().findFirst().ifPresent(chosen::add);
                     }
@@ -1513,22 +1399,29 @@ public class KillNode implements Callable<Integer> {
 
         /** With ZooKeeper, describeCluster() names the controller. With KRaft, it names a random broker. */
         private int findController() throws Exception {
-            int leader = Quorum.await(clients, clients.measureRoundTrip(), Integer.MAX_VALUE).leader;
-            if (leader == ImpactModel.NONE) {
-                String advice = "Run './jbang find-controller' for details.";
-                throw new Exit(NO_CONTROLLER, "No active controller was found. " + advice);
-            } else if (leader == ImpactModel.ZOOKEEPER) {
-                try (ConnectedAdmin client = connect()) {
+            ClusterState state;
+            try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
+                state = observer.await(
+                        now -> now.isConclusive() && now.status() != QuorumStatus.LOST, clients.timeout());
+            }
+
+            if (state.status() == QuorumStatus.DENIED) {
+                throw new Exit(FAILED, QUORUM_DENIED + " Specify the node by its ID.");
+            } else if (state.status() == QuorumStatus.UNSUPPORTED) {
+                try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                     return client.admin().describeCluster().controller().get().id();
                 }
             }
-            return leader;
+            String advice = "Run './jbang find-controller' for details.";
+            return state.activeQuorum()
+                    .orElseThrow(() -> new Exit(NO_CONTROLLER, "No active controller was found. " + advice))
+                    .leader();
         }
 
         private int findRole(String word) throws Exception {
             String[] roleAndName = word.split(":", 2);
             String name = roleAndName[1];
-            try (ConnectedAdmin client = connect()) {
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 Admin admin = client.admin();
                 return switch (roleAndName[0]) {
                     case "leader" -> findLeader(admin, name);
@@ -1585,12 +1478,8 @@ public class KillNode implements Callable<Integer> {
             throw new Exit(USAGE, "There is no node '" + word + "'. The nodes are " + nodes + ".");
         }
 
-        private ConnectedAdmin connect() throws ExecutionException, InterruptedException {
-            return clients.connectAdmin(clients.measureRoundTrip());
-        }
-
         private boolean hasReplicas(String id) throws Exception {
-            try (ConnectedAdmin client = connect()) {
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 Admin admin = client.admin();
                 return admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get().values().stream()
                         .flatMap(topic -> topic.partitions().stream())
@@ -1624,16 +1513,12 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** Compares the cluster without the nodes that are already gone, and the cluster without the targets too. */
-    record Predictor(Clients clients, Prober prober, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
-        private static final int MAX_QUORUM_ATTEMPTS = 3;
-
+    record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
         Plan predict(Fault fault, List<Target> targets) throws Exception {
-            List<Integer> gone = ids(prober.findGone(known));
-            Quorum quorum;
-            try {
-                quorum = queryQuorum(gone);
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof RetriableException)) {
+            try (ClusterObserver observer = ClusterObserver.open(clients, scopeFor(known))) {
+                return predict(fault, targets, observer.await(this::isEnough, clients.timeout()), observer.contact);
+            } catch (Contact.Unreachable e) {
+                if (!e.problems.contains(Endpoint.SILENT)) {
                     throw e;
                 }
                 return new Plan(
@@ -1642,38 +1527,57 @@ public class KillNode implements Callable<Integer> {
                         List.of(Effect.unknown("no broker responded within --timeout")),
                         ImpactModel.NONE);
             }
+        }
 
-            ImpactModel before =
-                    quorum.model(links.orElse(ImpactModel.LinkFaults.NONE)).without(gone);
+        /** An election is worth waiting for only if a majority of the voters is left. */
+        private boolean isEnough(ClusterState state) {
+            boolean mayElect =
+                    idsOf(node -> node.isVoter() && !node.isGoneIn(state)).size() * 2
+                            > idsOf(Target::isVoter).size();
+            boolean areNodesKnown = scopeFor(known) == ClusterObserver.Scope.QUORUM || state.hasTriedAllPorts();
+            return areNodesKnown && (state.isConclusive() || (state.status().isLeaderless() && !mayElect));
+        }
+
+        private Plan predict(Fault fault, List<Target> targets, ClusterState state, Contact contact)
+                throws InterruptedException {
+            List<Integer> gone = idsOf(node -> node.isGoneIn(state));
+            ImpactModel before = modelOf(state).without(gone);
             ImpactModel after = before.without(ids(targets));
 
-            List<Effect> effects = new ArrayList<>(List.of(quorumEffect(after)));
+            Effect denied = new Effect(Risk.HARM, QUORUM_DENIED, "quorum-denied", List.of());
+            List<Effect> effects =
+                    new ArrayList<>(List.of(state.status() == QuorumStatus.DENIED ? denied : quorumEffect(after)));
             if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
                 String sentence = "The links between the remaining nodes can't be checked.";
                 effects.add(new Effect(Risk.NONE, sentence, "links-unknown", List.of()));
             }
 
-            try (ConnectedAdmin client = clients.connectAdmin(prober.roundTrip)) {
+            Node broker = state.usableBrokers().stream().findFirst().orElse(contact.node());
+            try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, broker), contact)) {
+                ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
                 List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id));
                 Topics topics = Topics.query(client.admin(), liveBrokers, ids(targets), clients.timeoutMs());
                 effects.addAll(topics.effects(before, after));
             } catch (ExecutionException e) {
                 effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
             }
-            return new Plan(fault, targets, effects, quorum.leader);
+            return new Plan(fault, targets, effects, before.controller());
         }
 
-        /** If a majority of the voters is left, an election may be running or the controller may be slow. */
-        private Quorum queryQuorum(List<Integer> gone) throws Exception {
+        /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
+        private ImpactModel modelOf(ClusterState state) {
+            var faults = links.orElse(ImpactModel.LinkFaults.NONE);
             List<Integer> voters = idsOf(Target::isVoter);
-            long votersLeft = voters.stream().filter(id -> !gone.contains(id)).count();
-            int attempts = votersLeft * 2 > voters.size() ? MAX_QUORUM_ATTEMPTS : 1;
-
-            Quorum quorum = Quorum.await(clients, prober.roundTrip, attempts);
-            if (quorum.leader != ImpactModel.NONE) {
-                return quorum;
-            }
-            return new Quorum(voters.stream().map(id -> new Node(id, "", -1)).toList(), voters, ImpactModel.NONE);
+            return switch (state.status()) {
+                case ACTIVE -> {
+                    QuorumSample quorum = state.sample().orElseThrow();
+                    yield new ImpactModel(
+                            quorum.voterIds(), quorum.caughtUp(), quorum.leader(), Set.of(), Set.of(), faults);
+                }
+                case DENIED, UNSUPPORTED ->
+                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, Set.of(), Set.of(), faults);
+                default -> new ImpactModel(voters, voters, ImpactModel.NONE, Set.of(), Set.of(), faults);
+            };
         }
 
         static Effect quorumEffect(ImpactModel after) {
@@ -1701,54 +1605,6 @@ public class KillNode implements Callable<Integer> {
 
         private List<Integer> idsOf(Predicate<Target> condition) {
             return ids(known.stream().filter(condition).toList());
-        }
-    }
-
-    /** The metadata quorum. The leader is an ID, or one of the constants of {@link ImpactModel}. */
-    record Quorum(List<Node> voters, Collection<Integer> caughtUp, int leader) {
-        /** Each attempt gets more time and a new client, because the previous broker may not reach the controller. */
-        static Quorum await(Clients clients, RoundTrip roundTrip, int maxAttempts) throws Exception {
-            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
-            long attemptMs = attemptMs(clients, roundTrip);
-            for (int attempt = 1; ; attempt++) {
-                try (ConnectedAdmin client = clients.connectAdmin(roundTrip)) {
-                    Quorum quorum = query(client.admin(), (int) attemptMs);
-                    long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-                    if (quorum.leader != ImpactModel.NONE || attempt == maxAttempts || remainingMs <= 0) {
-                        return quorum;
-                    }
-                    attemptMs = Math.min(attemptMs * 3 / 2, remainingMs);
-                }
-                Thread.sleep(RETRY_INTERVAL_MS);
-            }
-        }
-
-        static int attemptMs(Clients clients, RoundTrip roundTrip) {
-            return Math.min(roundTrip.forRequestMs(QUERY_TIMEOUT_MS), clients.timeoutMs());
-        }
-
-        static Quorum query(Admin admin, int timeoutMs) throws Exception {
-            try {
-                var options = new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs);
-                var info = admin.describeMetadataQuorum(options).quorumInfo().get();
-
-                Map<Integer, Node> voters = new TreeMap<>();
-                info.voters().forEach(voter -> voters.put(voter.replicaId(), new Node(voter.replicaId(), "", -1)));
-                Voters.endpoints(info).forEach(voters::replace);
-                return new Quorum(List.copyOf(voters.values()), Voters.caughtUp(info), info.leaderId());
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof UnsupportedVersionException) {
-                    return new Quorum(List.of(), List.of(), ImpactModel.ZOOKEEPER);
-                } else if (e.getCause() instanceof ApiException error && !(error instanceof RetriableException)) {
-                    // Missing credentials or permissions must not be mistaken for a lost quorum.
-                    throw e;
-                }
-                return new Quorum(List.of(), List.of(), ImpactModel.NONE);
-            }
-        }
-
-        ImpactModel model(ImpactModel.LinkFaults links) {
-            return new ImpactModel(ClusterNodes.ids(voters), caughtUp, leader, Set.of(), Set.of(), links);
         }
     }
 
@@ -1900,23 +1756,22 @@ public class KillNode implements Callable<Integer> {
         HARM
     }
 
-    /** Probes the nodes' ports, with a timeout that suits the distance to the cluster. */
-    public record Prober(String protocol, RoundTrip roundTrip) {
-        public static Prober of(Clients clients) throws InterruptedException {
-            return new Prober(clients.protocol(), clients.measureRoundTrip());
+    /** Returns the nodes that have failed. */
+    public static List<Target> findGone(Clients clients, List<Target> nodes) throws InterruptedException {
+        if (scopeFor(nodes) == ClusterObserver.Scope.QUORUM) {
+            return nodes.stream().filter(node -> !node.isRunning()).toList();
         }
 
-        int timeoutMs() {
-            return roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
+        try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES)) {
+            ClusterState state = observer.await(now -> now.isConclusive() && now.hasTriedAllPorts(), clients.timeout());
+            return nodes.stream().filter(node -> node.isGoneIn(state)).toList();
         }
+    }
 
-        /** The probes run in parallel, because a large cluster may have many distant or silent nodes. */
-        List<Target> findGone(List<Target> nodes) {
-            Map<Target, CompletableFuture<Boolean>> results = new HashMap<>();
-            nodes.forEach(
-                    node -> results.put(node, CompletableFuture.supplyAsync(() -> node.isGone(this), NEW_THREAD)));
-            return nodes.stream().filter(node -> results.get(node).join()).toList();
-        }
+    /** The ports matter only if the runtime can't see the processes. */
+    private static ClusterObserver.Scope scopeFor(List<Target> nodes) {
+        boolean isAnyUnknown = nodes.stream().anyMatch(node -> node.state == State.UNKNOWN);
+        return isAnyUnknown ? ClusterObserver.Scope.ALL_NODES : ClusterObserver.Scope.QUORUM;
     }
 
     /**
@@ -1934,29 +1789,22 @@ public class KillNode implements Callable<Integer> {
             return state == State.RUNNING;
         }
 
-        /** Returns true if the node has failed, which the metadata shows only seconds later. */
-        public boolean isGone(Prober prober) {
-            return state == State.UNKNOWN ? isSilent(prober) : !isRunning();
+        /**
+         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
+         * controller's port from this machine, but it doesn't refuse connections.
+         */
+        boolean isGoneIn(ClusterState cluster) {
+            if (state != State.UNKNOWN) {
+                return !isRunning();
+            }
+
+            PortState seen = cluster.portOf(id);
+            return seen == PortState.CLOSED
+                    || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
         }
 
         Node toNode() {
             return new Node(id, host, port);
-        }
-
-        private boolean isSilent(Prober prober) {
-            Node node = toNode();
-            if (!isBroker()) {
-                try {
-                    Endpoint.connect(node, prober.timeoutMs()).close();
-                } catch (IOException | IllegalArgumentException e) {
-                    // A firewall may hide a controller's port from this machine, so only a refusal is evidence.
-                    return e instanceof ConnectException;
-                }
-            } else if (state == State.UNKNOWN) {
-                // Without a view of the process, another Kafka node on the port must not count as this one.
-                return !Endpoint.respondsAs(node, prober.timeoutMs(), prober.protocol);
-            }
-            return !Endpoint.responds(node, prober.timeoutMs(), prober.protocol);
         }
 
         boolean isBroker() {
@@ -2186,6 +2034,1131 @@ public class KillNode implements Callable<Integer> {
                 .collect(joining(", and "));
     }
 
+    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+
+    /**
+     * Judges the nodes and the quorum from timed observations. A missing response proves little, because the network
+     * may be slow. The best evidence is the metadata log, to which an active controller adds a record twice a second.
+     *
+     * <pre>
+     * ACTIVE       A leader that a majority follows has just described the quorum.
+     * NOT_SHOWN    The quorum doesn't respond, but the brokers' metadata advances, so there is a controller.
+     * NO_LEADER    The leader or most voters are down, or the metadata has stalled. An election may be running.
+     * LOST         The metadata has stalled for longer than any election, or for 3 s while most voters are down.
+     * DENIED       The principal may not describe the quorum. This says nothing about its state.
+     * UNSUPPORTED  The server doesn't know the request. This says nothing about its state either.
+     * UNKNOWN      None of this evidence has arrived.
+     * </pre>
+     *
+     * <p>A node is <em>silent</em> if a request has waited much longer than its previous one. It is <em>down</em> if
+     * its port is closed, or is silent while another node responds. A port that this client could never reach doesn't
+     * count if a firewall may be the reason.
+     *
+     * @param trustsSilence true if the nodes are local or may be paused, so that this client's network isn't the
+     *     suspect
+     */
+    public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence) {
+        private static final long FIRST_RESPONSE_MS = 1_000;
+        private static final long NEXT_RESPONSE_MS = 1_900;
+        private static final long QUORUM_RESPONSE_MS = 3_000;
+
+        /** A node that fetches metadata is alive, so its first handshake is worth a longer wait. */
+        private static final long RUNNING_NODE_RESPONSE_MS = 5_000;
+
+        /** In addition to those times, a response may take this many times as long as an earlier one. */
+        private static final int SLOWDOWN_TOLERATED = 2;
+
+        /** For this long after a failure, earlier records and responses may still be arriving. */
+        private static final long PROPAGATION_MS = 1_000;
+
+        private static final long MIN_STALL_MS = 2_000;
+        private static final long STALL_WITHOUT_MAJORITY_MS = 3_000;
+        private static final long MAX_ELECTION_MS = 10_000;
+
+        public ClusterState judge() {
+            Map<Integer, PortState> ports = new TreeMap<>();
+            seen.brokers.forEach(broker -> ports.put(broker.id(), portOf(broker.id())));
+            seen.voters.values().stream()
+                    .filter(voter -> !voter.isEmpty())
+                    .forEach(voter -> ports.put(voter.id(), portOf(voter.id())));
+
+            QuorumStatus status = status();
+            List<Node> usable = respondingBrokers().stream()
+                    .filter(broker -> !broker.isFenced() && !seen.historyOf(broker.id()).isOutdated)
+                    .toList();
+            return new ClusterState(
+                    status,
+                    unansweredMs(),
+                    seen.sample,
+                    seen.brokers,
+                    List.copyOf(seen.voters.values()),
+                    ports,
+                    hiddenControllers(status),
+                    runningNodes(status),
+                    usable);
+        }
+
+        private QuorumStatus status() {
+            boolean isReplyCurrent = unansweredMs()
+                    <= QUORUM_RESPONSE_MS + SLOWDOWN_TOLERATED * Math.min(seen.quorumResponseTimeMs, MAX_ELECTION_MS);
+            if (isReplyCurrent && seen.reply == Observations.Reply.LEADER && !hasLeaderFailed()) {
+                return QuorumStatus.ACTIVE;
+            } else if (isReplyCurrent && seen.reply == Observations.Reply.DENIED) {
+                return QuorumStatus.DENIED;
+            } else if (seen.reply == Observations.Reply.UNSUPPORTED) {
+                return QuorumStatus.UNSUPPORTED;
+            }
+
+            OptionalLong stallMs = stallMs();
+            boolean hasAdvanced = seen.advanceFromMs > nowMs - unansweredMs() + PROPAGATION_MS;
+            if (hasAdvanced && stallMs.isPresent() && stallMs.getAsLong() <= MIN_STALL_MS) {
+                return QuorumStatus.NOT_SHOWN;
+            }
+
+            // If no broker can show the stall, it has lasted as long as other evidence rules out a leader.
+            boolean isLeaderRuledOut = isMajorityDown(seen.voters.keySet())
+                    || (seen.reply == Observations.Reply.NO_LEADER && nowMs - seen.replyMs < QUORUM_RESPONSE_MS);
+            long frozenMs = Math.min(unansweredMs(), stallMs.orElse(isLeaderRuledOut ? Long.MAX_VALUE : 0));
+            var likelyVoters = seen.voters.isEmpty() ? ClusterNodes.ids(seen.brokers) : seen.voters.keySet();
+            if (frozenMs > (isMajorityDown(likelyVoters) ? STALL_WITHOUT_MAJORITY_MS : MAX_ELECTION_MS)) {
+                return QuorumStatus.LOST;
+            }
+
+            boolean isElecting = hasLeaderFailed() && unansweredMs() < MAX_ELECTION_MS;
+            return isLeaderRuledOut || isElecting || frozenMs > MIN_STALL_MS
+                    ? QuorumStatus.NO_LEADER
+                    : QuorumStatus.UNKNOWN;
+        }
+
+        private long unansweredMs() {
+            return nowMs - Math.min(nowMs, seen.quorumUnansweredSinceMs);
+        }
+
+        /** Only responses show a stall, and the slowest broker may be the one that has the news. */
+        private OptionalLong stallMs() {
+            return respondingBrokers().stream()
+                    .map(broker -> seen.historyOf(broker.id()))
+                    .filter(port -> port.offset >= 0)
+                    .mapToLong(port -> port.answeredRequestMs - seen.advanceToMs)
+                    .min();
+        }
+
+        /** A leader that has described the quorum after its port failed is only out of this client's reach. */
+        private boolean hasLeaderFailed() {
+            return seen.sample
+                    .map(QuorumSample::leader)
+                    .filter(id -> isDown(id) && seen.historyOf(id).unansweredSinceMs >= seen.sampleAskedMs)
+                    .filter(id -> seen.historyOf(id).wasReached && seen.quorumUnansweredSinceMs <= nowMs)
+                    .isPresent();
+        }
+
+        private boolean isMajorityDown(Collection<Integer> voters) {
+            return !voters.isEmpty() && voters.stream().filter(this::isDown).count() * 2 >= voters.size();
+        }
+
+        private boolean isDown(int id) {
+            PortState state = portOf(id);
+            Observations.PortHistory port = seen.historyOf(id);
+            boolean mayBeHidden = seen.seenFetching.contains(id) || (!isBroker(id) && state != PortState.CLOSED);
+            if (!state.hasFailed() || (mayBeHidden && !port.wasReached)) {
+                return false;
+            }
+
+            boolean hasAnotherResponded = seen.ports.entrySet().stream()
+                    .filter(other -> other.getValue().answeredRequestMs >= port.unansweredSinceMs + PROPAGATION_MS)
+                    .anyMatch(other -> portOf(other.getKey()) == PortState.RESPONDS);
+            return state == PortState.CLOSED || trustsSilence || hasAnotherResponded;
+        }
+
+        private PortState portOf(int id) {
+            Observations.PortHistory port = seen.historyOf(id);
+            if (port.pendingSinceMs < nowMs - patienceMs(id, port)) {
+                return PortState.SILENT;
+            } else if (port.latest == PortState.OPEN) {
+                // A dedicated controller's port is left alone while the leader hears from that controller.
+                return seen.sample
+                                .filter(quorum -> quorum.followers().contains(id))
+                                .isPresent()
+                        ? PortState.RESPONDS
+                        : PortState.UNKNOWN;
+            }
+
+            // A controller needn't accept the credentials for the brokers, and only a running one can reject them.
+            return port.latest == PortState.REJECTS && !isBroker(id) ? PortState.RESPONDS : port.latest;
+        }
+
+        private long patienceMs(int id, Observations.PortHistory port) {
+            if (port.latest == PortState.RESPONDS) {
+                return NEXT_RESPONSE_MS + SLOWDOWN_TOLERATED * port.responseTimeMs;
+            }
+
+            boolean isRunning = isBroker(id)
+                    && seen.sample
+                            .filter(quorum -> quorum.runningNodes().contains(id))
+                            .isPresent();
+            return (isRunning ? RUNNING_NODE_RESPONSE_MS : FIRST_RESPONSE_MS)
+                    + SLOWDOWN_TOLERATED * seen.fastestHandshakeMs;
+        }
+
+        /**
+         * If the quorum doesn't say who is running, a broker counts as alive until it is fenced. That needs a leader.
+         */
+        private Set<Integer> runningNodes(QuorumStatus status) {
+            if (status == QuorumStatus.ACTIVE) {
+                return seen.sample.orElseThrow().runningNodes();
+            }
+            return seen.brokers.stream()
+                    .filter(broker -> !status.isLeaderless() && !broker.isFenced())
+                    .map(Node::id)
+                    .collect(toSet());
+        }
+
+        private Set<Integer> hiddenControllers(QuorumStatus status) {
+            return seen.sample.stream()
+                    .flatMap(quorum -> quorum.followers().stream())
+                    .filter(id -> !status.isLeaderless() && !isBroker(id) && !seen.historyOf(id).wasReached)
+                    .collect(toSet());
+        }
+
+        private List<Node> respondingBrokers() {
+            return seen.brokers.stream()
+                    .filter(broker -> portOf(broker.id()) == PortState.RESPONDS)
+                    .toList();
+        }
+
+        private boolean isBroker(int id) {
+            return seen.brokers.stream().anyMatch(broker -> broker.id() == id);
+        }
+    }
+
+    /** Lists the brokers of a cluster, and reads their settings. */
+    public static final class ClusterNodes {
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
+        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
+                }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+            }
+        }
+
+        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
+            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+            try {
+                return response.all().get().get(resource).entries().stream()
+                        .filter(entry -> entry.value() != null)
+                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+            } catch (ExecutionException e) {
+                return Map.of();
+            }
+        }
+
+        /** Returns the topics that these brokers store, including those that the principal can't describe. */
+        public static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
+                throws ExecutionException, InterruptedException {
+            return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+                    .flatMap(logDirs -> logDirs.values().stream())
+                    .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
+                    .map(partition -> partition.topic())
+                    .collect(toCollection(TreeSet::new));
+        }
+
+        public static List<Integer> ids(Collection<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        }
+
+        /**
+         * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
+         * this setting isn't part of the client library.
+         */
+        public static List<Node> parseVoters(String setting) {
+            if (setting == null || !setting.contains("@")) {
+                return List.of();
+            }
+            return Stream.of(setting.split(",")).map(ClusterNodes::parseVoter).toList();
+        }
+
+        /** Parses an entry in the form ID@HOST:PORT. */
+        private static Node parseVoter(String entry) {
+            String[] idAndAddress = entry.strip().split("@", 2);
+            int id = Integer.parseInt(idAndAddress[0]);
+            return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
+        }
+    }
+
+    /**
+     * The judged state of the nodes and the quorum at one moment.
+     *
+     * @param unansweredMs how long the quorum has failed to name its leader
+     * @param sample the latest description of a working quorum. It is current only if the status is ACTIVE.
+     * @param voters the known voters at their controller ports. An unknown address is empty.
+     * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
+     * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
+     * @param running the nodes that count as alive, even if this client can't reach them
+     * @param usableBrokers the unfenced brokers that respond with current metadata
+     */
+    public record ClusterState(
+            QuorumStatus status,
+            long unansweredMs,
+            Optional<QuorumSample> sample,
+            List<Node> brokers,
+            List<Node> voters,
+            Map<Integer, PortState> ports,
+            Set<Integer> hiddenControllers,
+            Set<Integer> running,
+            List<Node> usableBrokers) {
+        public Optional<QuorumSample> activeQuorum() {
+            return sample.filter(any -> status == QuorumStatus.ACTIVE);
+        }
+
+        public PortState portOf(int id) {
+            return ports.getOrDefault(id, PortState.UNKNOWN);
+        }
+
+        public boolean hasTriedAllPorts() {
+            return !ports.containsValue(PortState.UNKNOWN);
+        }
+
+        /** Returns true if the quorum has replied or is lost. Otherwise, it is worth waiting for its leader. */
+        public boolean isConclusive() {
+            return switch (status) {
+                case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
+                case LOST -> hasTriedAllPorts();
+                case ACTIVE, DENIED, UNSUPPORTED -> true;
+            };
+        }
+
+        /** Returns the voters whose ports match. A combined node has its client port, as only that may be reachable. */
+        public List<Node> votersWhosePort(Predicate<PortState> condition) {
+            return voters.stream()
+                    .filter(voter -> condition.test(portOf(voter.id())))
+                    .map(voter -> brokers.stream()
+                            .filter(broker -> broker.id() == voter.id())
+                            .findAny()
+                            .orElse(voter))
+                    .toList();
+        }
+    }
+
+    /**
+     * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes. The
+     * forecasts of health and kill-node both use this model.
+     *
+     * @param controller the active controller's ID, {@link #NONE} or {@link #ZOOKEEPER}
+     * @param caughtUpVoters the voters that have the latest metadata. A voter that lags can't help to commit anything.
+     * @param downVoters a combined node can vote while its broker is down, so the two roles are listed separately
+     */
+    public record ImpactModel(
+            Collection<Integer> voters,
+            Collection<Integer> caughtUpVoters,
+            int controller,
+            Collection<Integer> downVoters,
+            Collection<Integer> downBrokers,
+            LinkFaults links) {
+        public static final int NONE = -1;
+
+        /** The cluster has no metadata quorum, so the model assumes that it can always elect partition leaders. */
+        public static final int ZOOKEEPER = -2;
+
+        /** The connections that the first node opens to the second. The opposite direction is a separate link. */
+        public record Link(int from, int to) {}
+
+        /** The links between nodes that are cut, and those that are slow enough to cause timeouts. */
+        public record LinkFaults(Set<Link> cut, Set<Link> slow) {
+            public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of());
+
+            /** This is far below every timeout of a local cluster. */
+            private static final int MAX_HARMLESS_DELAY_MS = 200;
+
+            /** Parses the lines of a local cluster's links/rules file. Rules for node 0 concern only the clients. */
+            public static LinkFaults parse(List<String> rules) {
+                Set<Link> cut = new HashSet<>();
+                Set<Link> slow = new HashSet<>();
+                List<Integer> nodes = new ArrayList<>();
+                List<Integer> isolated = new ArrayList<>();
+                for (String rule : rules) {
+                    if (!rule.matches("[a-z]+ [1-9]\\d*( \\d+)*")) {
+                        continue;
+                    }
+
+                    String[] words = rule.split(" ");
+                    List<Integer> numbers =
+                            Stream.of(words).skip(1).map(Integer::valueOf).toList();
+                    switch (words[0]) {
+                        case "node" -> nodes.add(numbers.get(0));
+                        case "off", "alone" -> isolated.add(numbers.get(0));
+                        case "cut" -> cut.add(new Link(numbers.get(0), numbers.get(1)));
+                        case "slow" -> {
+                            if (numbers.get(2) > MAX_HARMLESS_DELAY_MS) {
+                                slow.add(new Link(numbers.get(0), numbers.get(1)));
+                            }
+                        }
+                        default -> throw new IllegalArgumentException("unknown link rule: " + rule);
+                    }
+                }
+
+                for (int node : isolated) {
+                    nodes.stream()
+                            .filter(other -> other != node)
+                            .forEach(other -> cut.addAll(List.of(new Link(node, other), new Link(other, node))));
+                }
+                return new LinkFaults(cut, slow);
+            }
+        }
+
+        /** Returns the model after these nodes have gone down in all of their roles. */
+        public ImpactModel without(Collection<Integer> nodes) {
+            return new ImpactModel(
+                    voters, caughtUpVoters, controller, union(downVoters, nodes), union(downBrokers, nodes), links);
+        }
+
+        /** Returns the worst case, in which every request on a slow link times out. */
+        public ImpactModel withSlowLinksCut() {
+            LinkFaults worstCase = new LinkFaults(union(links.cut, links.slow), Set.of());
+            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
+        }
+
+        public boolean hasQuorum() {
+            return controller == ZOOKEEPER || (controller != NONE && isMajority(connectedVoters()));
+        }
+
+        /** A voter with a cut link to the active controller doesn't follow it, but it can follow a new one. */
+        public List<Integer> remainingVoters() {
+            return voters.stream()
+                    .filter(id -> (caughtUpVoters.contains(id) || isCut(id, controller)) && !downVoters.contains(id))
+                    .toList();
+        }
+
+        /** Returns the size of the largest group of voters that can follow one controller. */
+        public long connectedVoters() {
+            if (keepsController()) {
+                return support(controller);
+            }
+            return remainingVoters().stream().mapToLong(this::support).max().orElse(0);
+        }
+
+        /**
+         * Returns how many replicas of a partition stay in sync, or 0 if the partition goes offline. If several
+         * voters can win the election, this is the worst of the outcomes.
+         *
+         * @param leader the partition's leader, or a negative number if the metadata doesn't name one
+         * @param replicas the replicas in the order of their assignment
+         */
+        public int inSyncReplicas(int leader, List<Integer> isr, List<Integer> replicas) {
+            // Kafka replaces a leader with the first in-sync replica of the assignment.
+            List<Integer> candidates = Stream.concat(Stream.of(leader), replicas.stream())
+                    .filter(id -> isr.contains(id) && !downBrokers.contains(id))
+                    .distinct()
+                    .toList();
+            if (!hasQuorum()) {
+                return candidates.contains(leader) ? countFollowing(candidates) : 0;
+            }
+
+            // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's
+            // listener.
+            if (leader < 0 && isr.size() <= 1) {
+                return 0;
+            }
+
+            // A broker is fenced if it can't reach the active controller.
+            return possibleControllers().stream()
+                    .map(next ->
+                            candidates.stream().filter(id -> !isCut(id, next)).toList())
+                    .mapToInt(this::countFollowing)
+                    .min()
+                    .orElse(0);
+        }
+
+        /** Counts the first replica, which is the leader, and the replicas that can fetch from it. */
+        private int countFollowing(List<Integer> replicas) {
+            return (int)
+                    replicas.stream().filter(id -> !isCut(id, replicas.get(0))).count();
+        }
+
+        private List<Integer> possibleControllers() {
+            if (controller == ZOOKEEPER || keepsController()) {
+                return List.of(controller);
+            }
+            return remainingVoters().stream()
+                    .filter(id -> isMajority(support(id)))
+                    .toList();
+        }
+
+        private boolean keepsController() {
+            return controller >= 0 && !downVoters.contains(controller) && isMajority(support(controller));
+        }
+
+        /** Counts a controller and its followers. To win an election, it must also be able to request their votes. */
+        private long support(int candidate) {
+            return remainingVoters().stream()
+                    .filter(id -> !isCut(id, candidate) && (candidate == controller || !isCut(candidate, id)))
+                    .count();
+        }
+
+        private boolean isMajority(long voterCount) {
+            return voterCount * 2 > voters.size();
+        }
+
+        private boolean isCut(int from, int to) {
+            return links.cut.contains(new Link(from, to));
+        }
+
+        private static <T> Set<T> union(Collection<T> first, Collection<T> second) {
+            Set<T> union = new HashSet<>(first);
+            union.addAll(second);
+            return union;
+        }
+    }
+
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+
+    /**
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
+     */
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        /**
+         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
+         * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
+         */
+        public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
+                throws ExecutionException, InterruptedException {
+            if (inherited.isEmpty() || brokerIds.isEmpty()) {
+                return this;
+            }
+
+            var brokers =
+                    brokerIds.stream().map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)));
+            int highest = admin.describeConfigs(brokers.toList()).all().get().values().stream()
+                    .flatMapToInt(settings -> valueIn(settings.get(NAME)).stream())
+                    .max()
+                    .orElse(0);
+
+            Map<String, Integer> raised = new HashMap<>(byTopic);
+            inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
+            return new MinIsrs(raised, inherited, unreported, failures);
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        }
+    }
+
+    /**
+     * One node's own view of its cluster, which it can give without a quorum.
+     *
+     * @param offset the node's position in the metadata log, or -1 if it reports none
+     * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     */
+    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+        /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
+        public boolean mayComeFrom(int id) {
+            return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
+        }
+    }
+
+    /** What a client has asked a cluster, what came back, and when. The times are in milliseconds, on any one clock. */
+    public static final class Observations {
+        /** The start of a wait that isn't in progress. */
+        static final long NOT_WAITING = Long.MAX_VALUE;
+
+        /** A broker that hears from the controller is never more than this many metadata records behind. */
+        private static final int MAX_LAG_RECORDS = 10;
+
+        /** A former leader's response may arrive late. After this long, a lower epoch means a new cluster. */
+        private static final long MAX_REORDERING_MS = 5_000;
+
+        /** The results of a request for the quorum. */
+        public enum Reply {
+            NONE,
+            LEADER,
+            NO_LEADER,
+            DENIED,
+            UNSUPPORTED
+        }
+
+        /** The requests to one node. A combined node is asked on its client port. */
+        static final class PortHistory {
+            PortState latest = PortState.UNKNOWN;
+            long pendingSinceMs = NOT_WAITING;
+
+            /** When the first request after the latest response was sent. */
+            long unansweredSinceMs = NOT_WAITING;
+
+            long answeredRequestMs = Long.MIN_VALUE;
+            long responseTimeMs;
+            boolean wasReached;
+            long offset = -1;
+            long expectedOffset;
+
+            boolean isOutdated;
+        }
+
+        final Map<Integer, PortHistory> ports = new TreeMap<>();
+        final Map<Integer, Node> voters = new TreeMap<>();
+
+        /** These nodes have fetched metadata since the observation began. */
+        final Set<Integer> seenFetching = new HashSet<>();
+
+        List<Node> brokers = List.of();
+        long fastestHandshakeMs;
+
+        // The metadata log last grew between these two times.
+        long advanceFromMs = Long.MIN_VALUE;
+        long advanceToMs;
+
+        Optional<QuorumSample> sample = Optional.empty();
+        long sampleAskedMs;
+        Reply reply = Reply.NONE;
+        long replyMs;
+        long quorumResponseTimeMs;
+        long quorumUnansweredSinceMs = NOT_WAITING;
+
+        private String clusterId;
+        private long firstLeaderTimeMs;
+
+        /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */
+        public Observations(NodeView first, long handshakeMs) {
+            clusterId = first.clusterId();
+            fastestHandshakeMs = handshakeMs;
+            if (first.isController()) {
+                addVoters(first.nodes());
+            } else {
+                brokers = first.nodes();
+            }
+        }
+
+        public void onNodeAsked(int id, long nowMs) {
+            PortHistory port = historyOf(id);
+            port.pendingSinceMs = nowMs;
+            port.unansweredSinceMs = Math.min(port.unansweredSinceMs, nowMs);
+            port.expectedOffset = Math.max(
+                    highestOffset(), sample.map(QuorumSample::highWatermark).orElse(-1L));
+        }
+
+        /** Records a request that has ended without a response. */
+        public void onNodeReacted(int id, PortState state) {
+            PortHistory port = historyOf(id);
+            port.latest = state;
+            port.pendingSinceMs = NOT_WAITING;
+            port.offset = -1;
+            if (!state.hasFailed()) {
+                port.wasReached = true;
+                port.unansweredSinceMs = NOT_WAITING;
+            }
+        }
+
+        public void onNodeResponded(int id, NodeView view, long nowMs) {
+            // Once every node has failed, a new cluster on the same ports takes the place of the old one.
+            boolean isOtherCluster = !view.isController() && !view.clusterId().equals(clusterId);
+            if (!view.mayComeFrom(id) || (isOtherCluster && !brokers.stream().allMatch(this::hasFailed))) {
+                onNodeReacted(id, PortState.SILENT);
+                return;
+            }
+
+            PortHistory port = historyOf(id);
+            if (!view.isController()) {
+                followMetadata(port, view, nowMs);
+            }
+
+            port.answeredRequestMs = port.pendingSinceMs;
+            port.responseTimeMs = nowMs - port.pendingSinceMs;
+            if (port.latest == PortState.UNKNOWN) {
+                fastestHandshakeMs = Math.min(fastestHandshakeMs, port.responseTimeMs);
+            }
+            onNodeReacted(id, PortState.RESPONDS);
+            port.offset = view.isController() ? -1 : view.offset();
+        }
+
+        /** An isolated broker keeps serving its old metadata, so only the most advanced view counts. */
+        private void followMetadata(PortHistory port, NodeView view, long nowMs) {
+            long highest = highestOffset();
+            port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
+            if (view.offset() >= highest && !view.nodes().isEmpty()) {
+                clusterId = view.clusterId();
+                brokers = view.nodes();
+            }
+            if (view.offset() > highest) {
+                advanceFromMs = Math.max(advanceFromMs, port.answeredRequestMs);
+                advanceToMs = nowMs;
+            }
+        }
+
+        public void onQuorumAsked(long nowMs) {
+            quorumUnansweredSinceMs = Math.min(quorumUnansweredSinceMs, nowMs);
+        }
+
+        public void onQuorumDescribed(QuorumSample described, long askedMs, long nowMs) {
+            boolean isOlder =
+                    sample.filter(known -> described.epoch() < known.epoch()).isPresent();
+            if (isOlder && askedMs - sampleAskedMs < MAX_REORDERING_MS) {
+                return;
+            }
+
+            voters.keySet().retainAll(described.voterIds());
+            described.voterIds().forEach(id -> voters.putIfAbsent(id, new Node(id, "", -1)));
+            described.endpoints().forEach(endpoint -> voters.replace(endpoint.id(), endpoint));
+            if (!described.isFollowed()) {
+                onQuorumReplied(Reply.NO_LEADER, askedMs, nowMs);
+                return;
+            }
+
+            if (sample.isEmpty()) {
+                firstLeaderTimeMs = described.timeMs();
+            }
+            seenFetching.addAll(described.fetchedSince(firstLeaderTimeMs + QuorumSample.HELD_FETCH_MS));
+            sample = Optional.of(described);
+            sampleAskedMs = askedMs;
+            onQuorumReplied(Reply.LEADER, askedMs, nowMs);
+        }
+
+        public void onQuorumReplied(Reply result, long askedMs, long nowMs) {
+            // A controller that is starting rejects the request as unsupported, just as ZooKeeper's brokers do.
+            boolean isRefuted = result == Reply.UNSUPPORTED || (result == Reply.NO_LEADER && askedMs <= sampleAskedMs);
+            if (sample.isPresent() && isRefuted) {
+                return;
+            }
+
+            reply = result;
+            replyMs = nowMs;
+            if (result == Reply.NO_LEADER) {
+                onQuorumAsked(askedMs);
+            } else {
+                quorumResponseTimeMs = nowMs - askedMs;
+                quorumUnansweredSinceMs = NOT_WAITING;
+            }
+        }
+
+        /** Adds the controllers that a configuration names. If the quorum has listed its voters, only those count. */
+        public void addVoters(List<Node> controllers) {
+            boolean areIdsKnown = !voters.isEmpty();
+            controllers.stream()
+                    .filter(node -> !areIdsKnown || voters.containsKey(node.id()))
+                    .forEach(node -> voters.put(node.id(), node));
+        }
+
+        public PortState latestReaction(int id) {
+            return historyOf(id).latest;
+        }
+
+        PortHistory historyOf(int id) {
+            return ports.computeIfAbsent(id, any -> new PortHistory());
+        }
+
+        private boolean hasFailed(Node node) {
+            return latestReaction(node.id()).hasFailed();
+        }
+
+        private long highestOffset() {
+            return brokers.stream()
+                    .mapToLong(node -> historyOf(node.id()).offset)
+                    .reduce(-1, Math::max);
+        }
+    }
+
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            List<Integer> ids = new ArrayList<>();
+            if (nodes != null) {
+                nodes.forEach(node -> ids.add(node.id()));
+            }
+            ids.sort(null);
+            return List.copyOf(ids);
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
+        public boolean isOnlineIn(ImpactModel cluster) {
+            return cluster.inSyncReplicas(leader, isr, replicas) > 0;
+        }
+
+        /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
+        public boolean isWritableIn(ImpactModel cluster) {
+            return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** How a node's port reacts to this client. */
+    public enum PortState {
+        UNKNOWN,
+        /** Kafka has responded. A connection or a TLS handshake isn't enough, because a proxy may provide those. */
+        RESPONDS,
+        /** The port accepts connections, and no request has been sent. */
+        OPEN,
+        /** The port accepts connections, but doesn't respond. The process may be paused or starting. */
+        SILENT,
+        /** The listener needs another protocol or other credentials, or the client rejects its certificate. */
+        REJECTS,
+        /** The port refuses connections, or a program other than Kafka has taken it. */
+        CLOSED,
+        /** The host neither accepts nor refuses connections, or its name is unknown. */
+        NO_ROUTE;
+
+        public boolean hasFailed() {
+            return this == SILENT || this == CLOSED || this == NO_ROUTE;
+        }
+
+        public boolean acceptsConnections() {
+            return this != UNKNOWN && this != CLOSED && this != NO_ROUTE;
+        }
+    }
+
+    /**
+     * The leader's view of the metadata quorum at one moment. All times are from that controller's clock.
+     *
+     * @param observers the nodes that fetch the log without a vote, which includes every other broker
+     * @param endpoints the voters at their controller ports, which Kafka reports since version 3.9
+     */
+    public record QuorumSample(
+            int leader,
+            long epoch,
+            long highWatermark,
+            List<Replica> voters,
+            List<Replica> observers,
+            List<Node> endpoints) {
+        public static final long NEVER = -1;
+
+        /**
+         * The leader holds a fetch for up to 500 ms, and then updates its time. So a dead node's time can still
+         * advance.
+         */
+        public static final long HELD_FETCH_MS = 750;
+
+        private static final long MAX_FOLLOWER_AGE_MS = 3_000;
+
+        /** A running node fetches the metadata log twice a second. */
+        private static final long MAX_RUNNING_AGE_MS = 1_500;
+
+        /** A node's copy of the metadata log. */
+        public record Replica(int id, Uuid directoryId, long logEndOffset, long lastFetchMs, long lastCaughtUpMs) {}
+
+        public static QuorumSample of(DescribeQuorumResponseData response) {
+            List<Node> endpoints = new ArrayList<>();
+            for (var node : response.nodes()) {
+                node.listeners().forEach(port -> endpoints.add(new Node(node.nodeId(), port.host(), port.port())));
+            }
+
+            Function<DescribeQuorumResponseData.ReplicaState, Replica> toReplica = state -> new Replica(
+                    state.replicaId(),
+                    state.replicaDirectoryId(),
+                    state.logEndOffset(),
+                    state.lastFetchTimestamp(),
+                    state.lastCaughtUpTimestamp());
+            var log = response.topics().get(0).partitions().get(0);
+            var voters = log.currentVoters().stream().map(toReplica).toList();
+            var observers = log.observers().stream().map(toReplica).toList();
+            return new QuorumSample(
+                    log.leaderId(), log.leaderEpoch(), log.highWatermark(), voters, observers, endpoints);
+        }
+
+        /** The last surviving node remains the leader for several seconds, so a leader's ID alone proves nothing. */
+        public boolean isFollowed() {
+            return leader >= 0 && followers().size() * 2 > voters.size();
+        }
+
+        public List<Integer> voterIds() {
+            return voters.stream().map(Replica::id).sorted().toList();
+        }
+
+        /** Returns the leader and the voters that have recently fetched from it. */
+        public Set<Integer> followers() {
+            return idsOf(voters.stream().filter(voter -> isRecent(voter.lastFetchMs)));
+        }
+
+        /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
+        public Set<Integer> caughtUp() {
+            return idsOf(voters.stream().filter(voter -> isRecent(voter.lastCaughtUpMs)));
+        }
+
+        /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
+        public Set<Integer> runningNodes() {
+            return fetchedSince(timeMs() - MAX_RUNNING_AGE_MS);
+        }
+
+        public Set<Integer> fetchedSince(long timeMs) {
+            return idsOf(Stream.concat(voters.stream(), observers.stream()).filter(node -> node.lastFetchMs >= timeMs));
+        }
+
+        public boolean isRecent(long eventMs) {
+            return timeMs() - eventMs <= MAX_FOLLOWER_AGE_MS;
+        }
+
+        /** The leader reports its current time as its own last fetch, so this machine's clock doesn't matter. */
+        public long timeMs() {
+            return voters.stream().mapToLong(Replica::lastFetchMs).reduce(NEVER, Math::max);
+        }
+
+        private static Set<Integer> idsOf(Stream<Replica> replicas) {
+            return replicas.map(Replica::id).collect(toCollection(TreeSet::new));
+        }
+    }
+
+    /** The state of the metadata quorum. {@link ClusterJudge} describes the evidence for each. */
+    public enum QuorumStatus {
+        ACTIVE,
+        NOT_SHOWN,
+        NO_LEADER,
+        LOST,
+        DENIED,
+        UNSUPPORTED,
+        UNKNOWN;
+
+        public boolean isLeaderless() {
+            return this == NO_LEADER || this == LOST;
+        }
+    }
+
     // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
 
     public static final int OK = 0;
@@ -2242,14 +3215,11 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * Creates the Kafka clients for one cluster.
+     * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
-        private static final int PROBE_TIMEOUT_MS = 1_500;
-        private static final int MAX_ROUND_TRIP_MS = 5_000;
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -2262,23 +3232,6 @@ public class KillNode implements Callable<Integer> {
             return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
         }
 
-        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
-        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
-            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
-            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
-        }
-
-        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
-        public RoundTrip measureRoundTrip() throws InterruptedException {
-            return findRoundTrip().orElse(new RoundTrip(0));
-        }
-
-        /** Waits up to the timeout for a broker that responds. */
-        public ConnectedAdmin connectAdmin(RoundTrip roundTrip) throws ExecutionException, InterruptedException {
-            String usable = usableAddresses(Endpoint.SILENT);
-            return ConnectedAdmin.race(() -> adminAt("bootstrap.servers", usable, timeoutMs()), roundTrip);
-        }
-
         /** Returns a copy of the client properties with the overrides applied. */
         public Properties propertiesWith(Map<String, ?> overrides) {
             Properties copy = (Properties) properties.clone();
@@ -2286,93 +3239,15 @@ public class KillNode implements Callable<Integer> {
             return copy;
         }
 
-        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
-        public Admin admin(Map<String, ?> overrides) {
-            Properties config = propertiesWith(overrides);
-            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
-
-            // The client rejects a request timeout that exceeds the timeout of the whole call.
-            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
-            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
-            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
-            return create(Admin::create, config);
-        }
-
-        /** Connects without a probe. The property is bootstrap.servers, or bootstrap.controllers (KIP-919). */
-        public Admin adminAt(String property, String addresses, int timeoutMs) {
-            var config = propertiesWith(Map.of("request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
-            config.remove("bootstrap.servers");
-            config.put(property, addresses);
-            return create(Admin::create, config);
-        }
-
-        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
-        public String usableAddresses(Endpoint.State... tolerated) {
-            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-
-            // Any other state comes from a server that has responded in time.
-            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
-            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
-                found = probePatiently(found);
-            }
-
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
-                if (found.containsKey(state)) {
-                    return found.get(state);
-                }
-            }
-
-            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
-            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
-        }
-
-        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
-        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
-            Map<Endpoint.State, String> found = firstResult;
-            long attemptMs = PROBE_TIMEOUT_MS;
-            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
-                long startNanos = System.nanoTime();
-                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
-                if (attemptMs <= PROBE_TIMEOUT_MS) {
-                    break;
-                }
-
-                found = probeInterruptibly((int) attemptMs);
-                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
-                    // No probe has timed out, so more time wouldn't help.
-                    break;
-                }
-            }
-            return found;
-        }
-
-        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
-        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
-            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
-            Daemons.start("probes", probes);
-            try {
-                return probes.get();
-            } catch (InterruptedException e) {
-                throw new InterruptException(e);
-            } catch (ExecutionException e) {
-                throw new CompletionException(e.getCause());
-            }
-        }
-
-        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        public int patienceMs() {
-            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
+        public Clients with(Map<String, ?> overrides) {
+            return new Clients(propertiesWith(overrides), timeout, clusterName);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
         public static <T> T create(Function<Properties, T> constructor, Properties config) {
             try {
                 return constructor.apply(config);
-            } catch (KafkaException e) {
+            } catch (KafkaException | IllegalArgumentException | SecurityException e) {
                 boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
                 if (usesSasl && !config.containsKey("sasl.jaas.config")) {
                     throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
@@ -2382,99 +3257,419 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Lists the brokers of a cluster, and reads their settings. */
-    public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
+    /**
+     * Asks the nodes and the quorum, and records the results for {@link ClusterJudge}. It keeps one connection to each
+     * node. A request for the quorum has another one, because it blocks its connection while there is no controller.
+     */
+    public static final class ClusterObserver implements AutoCloseable {
+        private static final int AWAIT_INTERVAL_MS = 100;
+
+        /** After this long, the quorum is late, and the ports have to explain why. */
+        private static final int LATE_MS = 1_000;
+
+        /** After this long, another way to the quorum is tried, even if nothing shows that it has a leader. */
+        private static final int DETOUR_MS = 5_000;
+
+        private static final String STATIC_VOTERS = "controller.quorum.voters";
+        private static final String DYNAMIC_VOTERS = "controller.quorum.bootstrap.servers";
+
+        public enum Scope {
+            /** The nodes are asked only if the quorum is late. */
+            QUORUM,
+            ALL_NODES
+        }
+
+        public final Contact contact;
+
+        /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
+        public boolean trustsSilence;
+
+        private final Clients clients;
+        private final Observations seen;
+        private final long startNanos = System.nanoTime();
+        private final Map<Route, NodeLine> lines = new HashMap<>();
+
+        /** The lines' threads leave their results here, so that only the polling thread touches the observations. */
+        private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+
+        private final List<CompletableFuture<?>> round = new ArrayList<>();
+        private Scope scope;
+        private Route quorumRoute;
+        private long quorumAskedMs;
+        private long votersAskedMs = -DETOUR_MS;
+
+        private enum Purpose {
+            PORT,
+            QUORUM,
+            VOTERS
+        }
+
+        private record Route(Purpose purpose, int id, String address, boolean isController) {
+            static Route toBroker(Purpose purpose, Node node) {
+                return new Route(purpose, node.id(), Endpoint.address(node), false);
+            }
+
+            static Route toController(Purpose purpose, Node node) {
+                return new Route(purpose, node.id(), Endpoint.address(node), true);
+            }
+        }
+
+        /** Takes over the contact's connection. */
+        public ClusterObserver(Clients clients, Contact contact, Scope scope) {
+            this.clients = clients;
+            this.contact = contact;
+            this.scope = scope;
+            trustsSilence = LabCluster.isAt(clients.addresses());
+            seen = new Observations(contact.view(), contact.handshakeMs());
+
+            Node first = contact.node();
+            quorumRoute = new Route(
+                    Purpose.QUORUM,
+                    first.id(),
+                    Endpoint.address(first),
+                    contact.view().isController());
+            lineOf(quorumRoute).adopt(contact.client());
+        }
+
+        public static ClusterObserver open(Clients clients, Scope scope) {
+            return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+        }
+
+        /** Polls until the state meets the condition or the time is up, and returns the last state. */
+        public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
+            long deadlineMs = nowMs() + timeout.toMillis();
+            while (true) {
+                long nextMs = nowMs() + AWAIT_INTERVAL_MS;
+                ClusterState state = poll(AWAIT_INTERVAL_MS);
+                if (condition.test(state) || nowMs() > deadlineMs) {
+                    return state;
                 }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+                TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
             }
         }
 
-        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+        /**
+         * Waits until the voters' addresses are known, or until neither the quorum nor a broker's settings reveal them.
+         */
+        public ClusterState awaitVoters() throws InterruptedException {
+            return await(
+                    state -> {
+                        boolean areAddressesKnown = state.voters().stream().anyMatch(voter -> !voter.isEmpty());
+                        boolean hasSearched = votersAskedMs >= 0
+                                && lines.entrySet().stream()
+                                        .noneMatch(line -> line.getKey().purpose == Purpose.VOTERS
+                                                && !line.getValue().isFree());
+                        if (state.isConclusive() && !hasSearched) {
+                            askForVoters(state);
+                        }
+                        return areAddressesKnown || (state.isConclusive() && hasSearched);
+                    },
+                    clients.timeout());
+        }
+
+        /** Sends each request that isn't still pending, and waits up to the given time for those. */
+        public ClusterState poll(long waitMs) throws InterruptedException {
+            ClusterState state = judge();
+            boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+            if (isLate) {
+                scope = Scope.ALL_NODES;
+            }
+
+            // Before version 3.9, the quorum doesn't report the address of a dedicated controller.
+            boolean hasDedicated = !ClusterNodes.ids(state.brokers()).containsAll(ClusterNodes.ids(state.voters()));
+            if (isLate || (scope == Scope.ALL_NODES && hasDedicated && votersAskedMs < 0)) {
+                askForVoters(state);
+            }
+            if (scope == Scope.ALL_NODES) {
+                askNodes(state, isLate);
+            }
+            askQuorum(state);
+
             try {
-                return response.all().get().get(resource).entries().stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-            } catch (ExecutionException e) {
-                return Map.of();
+                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
+                        .get(waitMs, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+                // The judge sees which requests have no response.
+            }
+            round.clear();
+            return judge();
+        }
+
+        /** Returns the nodes that have closed a connection since the previous call. */
+        public Set<Integer> takeDisconnected() {
+            Set<Integer> ids = new TreeSet<>();
+            lines.forEach((route, line) -> {
+                if (route.purpose == Purpose.PORT && line.takeDisconnect()) {
+                    ids.add(route.id);
+                }
+            });
+            return ids;
+        }
+
+        /** Judges the results that have arrived, without sending anything. */
+        public ClusterState judge() {
+            while (!results.isEmpty()) {
+                results.remove().run();
+            }
+            return new ClusterJudge(seen, nowMs(), trustsSilence).judge();
+        }
+
+        /** A controller may reject the credentials for the brokers, so it gets a request only to explain a failure. */
+        private void askNodes(ClusterState state, boolean isLate) {
+            state.brokers().forEach(broker -> askNode(Route.toBroker(Purpose.PORT, broker), this::describeNode));
+            for (Node voter : state.voters()) {
+                PortState latest = seen.latestReaction(voter.id());
+                boolean isLeftAlone = (latest == PortState.OPEN || latest == PortState.REJECTS)
+                        && !isLate
+                        && (state.status() != QuorumStatus.ACTIVE
+                                || state.running().contains(voter.id()));
+                if (!voter.isEmpty() && !ClusterNodes.ids(state.brokers()).contains(voter.id()) && !isLeftAlone) {
+                    askNode(
+                            Route.toController(Purpose.PORT, voter),
+                            latest.acceptsConnections() ? this::describeNode : this::knock);
+                }
             }
         }
 
-        /** Returns the topics that these brokers store, including those that the principal can't describe. */
-        public static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
-                throws ExecutionException, InterruptedException {
-            return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
-                    .flatMap(logDirs -> logDirs.values().stream())
-                    .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
-                    .map(partition -> partition.topic())
-                    .collect(toCollection(TreeSet::new));
+        private void askNode(Route route, NodeLine.Request request) {
+            // A node can return with another address.
+            for (Route old : List.copyOf(lines.keySet())) {
+                if (old.purpose == Purpose.PORT && old.id == route.id && !old.equals(route)) {
+                    lines.remove(old).close();
+                }
+            }
+
+            NodeLine line = lineOf(route);
+            if (line.isFree()) {
+                seen.onNodeAsked(route.id, nowMs());
+                start(route, request, state -> () -> seen.onNodeReacted(route.id, state));
+            }
         }
 
-        public static List<Integer> ids(Collection<Node> nodes) {
-            return nodes.stream().map(Node::id).toList();
+        private Runnable describeNode(NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            NodeView view = client.describe(timeoutMs);
+            long atMs = nowMs();
+            return () -> seen.onNodeResponded(client.node.id(), view, atMs);
         }
 
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        private Runnable knock(NodeClient client, int timeoutMs) {
+            PortState state = Endpoint.knock(client.node);
+            return () -> seen.onNodeReacted(client.node.id(), state);
+        }
+
+        /**
+         * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
+         * one by one, and the controllers themselves if they seem to have a leader.
+         */
+        private void askQuorum(ClusterState state) {
+            seen.onQuorumAsked(nowMs());
+            List<Route> brokers = state.brokers().stream()
+                    .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
+                    .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
+                    .toList();
+            boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
+            boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
+            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
+                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+            if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
+                quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
+                quorumAskedMs = nowMs();
+            }
+            if (lineOf(quorumRoute).isFree()) {
+                quorumAskedMs = nowMs();
+                askQuorumAt(quorumRoute);
+            }
+
+            boolean mayHaveLeader = state.votersWhosePort(PortState::hasFailed).size() * 2
+                    < state.voters().size();
+            if (hasLeader || (mayHaveLeader && state.unansweredMs() > (brokers.isEmpty() ? LATE_MS : DETOUR_MS))) {
+                state.voters().stream()
+                        .filter(voter -> !voter.isEmpty())
+                        .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+            }
+        }
+
+        private void askQuorumAt(Route route) {
+            long askedMs = nowMs();
+            start(route, (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs), state -> () -> {});
+        }
+
+        private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            Set<Errors> errors;
+            try {
+                var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
+                var response =
+                        (DescribeQuorumResponse) client.send(new DescribeQuorumRequest.Builder(request), timeoutMs);
+                errors = response.errorCounts().keySet();
+                if (Set.of(Errors.NONE).containsAll(errors)) {
+                    QuorumSample sample = QuorumSample.of(response.data());
+                    long atMs = nowMs();
+                    return () -> {
+                        seen.onQuorumDescribed(sample, askedMs, atMs);
+                        quorumRoute = sample.isFollowed() ? route : quorumRoute;
+                    };
+                }
+            } catch (UnsupportedVersionException e) {
+                errors = Set.of(Errors.UNSUPPORTED_VERSION);
+            }
+
+            long atMs = nowMs();
+            Optional<Observations.Reply> reply = replyFor(errors, route);
+            return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+        }
+
+        /**
+         * A controller's own error says little, because it may be a follower, be starting, or see another principal.
+         */
+        private Optional<Observations.Reply> replyFor(Set<Errors> errors, Route route) {
+            if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
+                    && route.isController == contact.view().isController()) {
+                return Optional.of(Observations.Reply.DENIED);
+            } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
+                return Optional.of(Observations.Reply.UNSUPPORTED);
+            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+                return Optional.of(Observations.Reply.NO_LEADER);
+            }
+            return Optional.empty();
+        }
+
+        /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */
+        private void askForVoters(ClusterState state) {
+            boolean isDue = state.voters().stream().allMatch(Node::isEmpty) && nowMs() - votersAskedMs >= DETOUR_MS;
+            if (isDue && !contact.view().isController()) {
+                votersAskedMs = nowMs();
+                start(
+                        Route.toBroker(
+                                Purpose.VOTERS,
+                                state.usableBrokers().stream().findFirst().orElse(contact.node())),
+                        this::readVoterSettings,
+                        port -> () -> {});
+            }
+        }
+
+        private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(broker.node.idString())
+                    .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
+            var request = new DescribeConfigsRequest.Builder(
+                    new DescribeConfigsRequestData().setResources(List.of(resource)));
+
+            Map<String, String> settings = new HashMap<>();
+            for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
+                    .data()
+                    .results()) {
+                result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
+            }
+
+            List<Node> voters = ClusterNodes.parseVoters(settings.get(STATIC_VOTERS));
+            String servers = Objects.toString(settings.get(DYNAMIC_VOTERS), "");
+            if (!voters.isEmpty() || servers.isBlank()) {
+                return () -> seen.addVoters(voters);
+            }
+            List<Node> controllers = Endpoint.parse(servers);
+            return () -> controllers.forEach(
+                    node -> start(Route.toController(Purpose.VOTERS, node), this::listControllers, port -> () -> {}));
+        }
+
+        private Runnable listControllers(NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            NodeView view = client.describe(timeoutMs);
+            return () -> seen.addVoters(
+                    view.isController()
+                                    && view.clusterId().equals(contact.view().clusterId())
+                            ? view.nodes()
+                            : List.of());
+        }
+
+        private void start(Route route, NodeLine.Request request, Function<PortState, Runnable> onFailure) {
+            NodeLine line = lineOf(route);
+            if (line.isFree()) {
+                round.add(line.start(request, onFailure).thenAccept(results::add));
+            }
+        }
+
+        private NodeLine lineOf(Route route) {
+            return lines.computeIfAbsent(route, any -> {
+                Node address = Endpoint.parse(route.address).get(0);
+                return new NodeLine(
+                        clients, new Node(route.id, address.host(), address.port()), route.isController, contact);
+            });
+        }
+
+        private long nowMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        @Override
+        public void close() {
+            lines.values().forEach(NodeLine::close);
         }
     }
 
     /**
-     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
-     * request doesn't have to cover a handshake.
+     * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
+     * chooses a random broker, and waits if that one is paused.
      */
-    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
-        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
-        private static final int MAX_CLIENTS = 4;
+    public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
+        private static final int FIRST_ATTEMPT_MS = 5_000;
 
-        /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
-         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
-         *
-         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
-         */
-        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
-                throws ExecutionException, InterruptedException {
-            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
-            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
-            try {
-                while (true) {
-                    // The oldest clients stay, because a slow handshake needs all of its time.
-                    if (racing.size() == MAX_CLIENTS) {
-                        racing.removeLast().close(Duration.ZERO);
-                    }
-
-                    Admin client = newClient.get();
-                    racing.add(client);
-                    var response = client.describeCluster().nodes();
-                    response.whenComplete((nodes, error) -> {
-                        if (racing.contains(client)) {
-                            finished.add(Map.entry(client, response));
+        /** The broker may fail just after it has responded, so this starts over until the timeout. */
+        public static ConnectedAdmin open(Clients clients) {
+            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+            for (int attempt = 1; ; attempt++) {
+                try (Contact contact = Contact.withBroker(clients)) {
+                    Admin admin = create(clients, contact.node());
+                    try {
+                        turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
+                        return new ConnectedAdmin(admin, contact);
+                    } catch (InterruptedException e) {
+                        admin.close(Duration.ZERO);
+                        throw new InterruptException(e);
+                    } catch (ExecutionException e) {
+                        admin.close(Duration.ZERO);
+                        if (!(e.getCause() instanceof RetriableException) || System.nanoTime() - deadlineNanos > 0) {
+                            throw Failures.toExit(e, clients.clusterName());
                         }
-                    });
-
-                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
-                    if (first != null && racing.contains(first.getKey())) {
-                        first.getValue().get();
-                        racing.remove(first.getKey());
-                        return new ConnectedAdmin(first.getKey());
                     }
                 }
-            } finally {
-                racing.forEach(loser -> loser.close(Duration.ZERO));
+            }
+        }
+
+        /**
+         * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
+         */
+        public static Admin create(Clients clients, Node broker) {
+            Properties config = clients.propertiesWith(Map.of(
+                    "bootstrap.servers",
+                    Endpoint.address(broker),
+                    "default.api.timeout.ms",
+                    clients.timeoutMs(),
+                    "retries",
+                    Integer.MAX_VALUE,
+                    "metadata.recovery.strategy",
+                    "none"));
+
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
+            config.merge(
+                    "request.timeout.ms",
+                    clients.timeoutMs(),
+                    (own, whole) -> Math.min(Integer.parseInt(own.toString().strip()), clients.timeoutMs()));
+            return Clients.create(Admin::create, config);
+        }
+
+        /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
+        public static void turnTo(Admin admin, Node broker, int timeoutMs)
+                throws ExecutionException, InterruptedException {
+            if (broker.id() >= 0) {
+                admin.describeFeatures(new DescribeFeaturesOptions()
+                                .nodeId(broker.id())
+                                .timeoutMs(timeoutMs))
+                        .featureMetadata()
+                        .get();
             }
         }
 
@@ -2649,6 +3844,167 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /**
+     * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
+     * slow handshake, so a late attempt keeps its whole timeout while the next address is tried beside it.
+     *
+     * @param handshakeMs how long the node took to connect, authenticate and respond
+     */
+    public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs) implements AutoCloseable {
+        private static final int NEXT_ADDRESS_AFTER_MS = 800;
+        private static final int RETRY_INTERVAL_MS = 500;
+
+        /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
+        private static final int MIN_ATTEMPTS = 3;
+
+        private static final int SAME_ADDRESS_AFTER_MS = 4_000;
+
+        /** No address has led to a response. */
+        public static final class Unreachable extends Exit {
+            public final transient Set<Endpoint.Problem> problems;
+
+            Unreachable(Clients clients, Set<Endpoint.Problem> problems) {
+                super(
+                        UNREACHABLE,
+                        Failures.unreachable(clients.clusterName(), describe(problems))
+                                .getMessage());
+                this.problems = problems;
+            }
+
+            private static String describe(Set<Endpoint.Problem> problems) {
+                return problems.stream()
+                        .map(Endpoint.Problem::text)
+                        .distinct()
+                        .sorted()
+                        .collect(joining(". At another address, "));
+            }
+        }
+
+        /**
+         * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
+         */
+        public static Contact withBroker(Clients clients) {
+            Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+            List<Node> brokers = bootstrap.view.nodes().stream()
+                    .filter(broker -> !broker.isFenced())
+                    .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
+                    .toList();
+            Optional<Node> same = brokers.stream()
+                    .filter(broker -> Endpoint.address(broker).equals(Endpoint.address(bootstrap.node)))
+                    .findFirst();
+            if (same.isPresent() || brokers.isEmpty()) {
+                return new Contact(
+                        same.orElse(bootstrap.node), bootstrap.client, bootstrap.view, bootstrap.handshakeMs);
+            }
+
+            try (bootstrap) {
+                return first(clients, brokers, EndpointType.BROKER);
+            } catch (Unreachable e) {
+                String text = "the cluster advertises the address " + Endpoint.address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
+                throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
+            }
+        }
+
+        /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
+        public static Contact first(Clients clients, List<Node> nodes, EndpointType type) {
+            var search = new Search(clients, type, new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
+            List<CompletableFuture<?>> attempts = new ArrayList<>();
+            try {
+                for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS) && !search.winner.isDone(); i++) {
+                    Node node = nodes.get(i % nodes.size());
+                    attempts.add(CompletableFuture.runAsync(() -> search.attempt(node), Daemons.NEW_THREAD));
+                    if (attempts.size() == nodes.size()) {
+                        CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
+                                .thenRun(search::giveUp);
+                    }
+
+                    boolean hasNext = attempts.size() < nodes.size();
+                    var next = hasNext ? CompletableFuture.anyOf(search.winner, attempts.get(i)) : search.winner.copy();
+                    next.completeOnTimeout(
+                                    null,
+                                    hasNext ? NEXT_ADDRESS_AFTER_MS : SAME_ADDRESS_AFTER_MS,
+                                    TimeUnit.MILLISECONDS)
+                            .get();
+                }
+                return search.winner.get();
+            } catch (InterruptedException e) {
+                search.giveUp();
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+            }
+        }
+
+        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+        private record Search(
+                Clients clients, EndpointType type, CompletableFuture<Contact> winner, Set<Endpoint.Problem> problems) {
+            void attempt(Node node) {
+                try {
+                    NodeClient client = new NodeClient(clients, node);
+                    if (reach(client).filter(winner::complete).isEmpty()) {
+                        client.close();
+                    }
+                } catch (InterruptedException | RuntimeException | Error e) {
+                    winner.completeExceptionally(e);
+                }
+            }
+
+            /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
+            private Optional<Contact> reach(NodeClient client) throws InterruptedException {
+                long firstNanos = System.nanoTime();
+                Endpoint.Problem problem;
+                for (boolean isFirst = true; ; isFirst = false) {
+                    long startNanos = System.nanoTime();
+                    try {
+                        NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
+                        if (!view.isController() || type == EndpointType.CONTROLLER) {
+                            return Optional.of(new Contact(client.node, client, view, millisSince(startNanos)));
+                        }
+                        problem = Endpoint.CONTROLLER;
+                    } catch (NodeClient.Failure e) {
+                        problem =
+                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                    }
+
+                    if (!problem.equals(Endpoint.SILENT)
+                            || winner.isDone()
+                            || millisSince(firstNanos) > clients.timeoutMs()) {
+                        problems.add(problem);
+                        return Optional.empty();
+                    }
+                    Thread.sleep(RETRY_INTERVAL_MS);
+                }
+            }
+
+            private Endpoint.Problem explainSilence(Node node) {
+                boolean lacksTls =
+                        clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
+                String text = "security.protocol requires TLS, but the listener doesn't use it";
+                return lacksTls ? new Endpoint.Problem(PortState.REJECTS, text) : Endpoint.SILENT;
+            }
+
+            void giveUp() {
+                winner.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+            }
+        }
+
+        /** Extends a timeout that suits a local cluster by the time that a new connection to this one may take. */
+        public int extend(int localTimeoutMs) {
+            return localTimeoutMs + 2 * handshakeMs;
+        }
+
+        private static int millisSince(long startNanos) {
+            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
     /** Replaces the characters that a terminal would interpret with escapes, which are also valid in JSON. */
     public static final class ControlCharacters {
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
@@ -2667,6 +4023,9 @@ public class KillNode implements Callable<Integer> {
 
     /** Creates threads that don't keep the JVM alive. */
     public static final class Daemons {
+        /** The common pool has one thread on a small machine, so a task that may block gets its own. */
+        public static final Executor NEW_THREAD = task -> start("task", task);
+
         public static Thread start(String name, Runnable task) {
             Thread thread = named(name).newThread(task);
             thread.start();
@@ -2682,29 +4041,24 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
+    /** Parses addresses, and explains why Kafka's client has failed at one. The client only reports a disconnect. */
     public static final class Endpoint {
-        public record State(String problem) {}
+        public record Problem(PortState state, String text) {}
 
-        public static final State USABLE = new State("");
-        public static final State CONTROLLER =
-                new State("the port belongs to a controller. Specify a broker's port instead");
-        public static final State SILENT =
-                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
-        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
-                + " './jbang cluster up', or specify your own with --bootstrap-server");
+        public static final Problem CONTROLLER =
+                new Problem(PortState.REJECTS, "the port belongs to a controller. Specify a broker's port instead");
+        public static final Problem SILENT = new Problem(
+                PortState.SILENT, "there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final Problem CLOSED = new Problem(
+                PortState.CLOSED,
+                "nothing is listening there. Start a cluster with"
+                        + " './jbang cluster up', or specify your own with --bootstrap-server");
 
-        /** In place of a security.protocol, this asks only whether Kafka responds. */
-        public static final String ANY = "any";
-
-        /** The first version of the DescribeCluster request that can include fenced brokers. */
-        private static final short LISTS_FENCED_BROKERS = 2;
-
+        private static final int PROBE_TIMEOUT_MS = 2_000;
         private static final int TLS_ALERT = 0x15;
-        private static final int TLS_HANDSHAKE = 0x16;
 
-        /** A broker may take this many times as long to respond as the bootstrap server did. */
-        private static final int SLOWDOWN_TOLERATED = 4;
+        /** This is an ApiVersions request in version 0, which every Kafka server accepts. */
+        private static final byte[] VERSIONS_REQUEST = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
 
         /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
         public static List<Node> parse(String addresses) {
@@ -2724,232 +4078,62 @@ public class KillNode implements Callable<Integer> {
             return Utils.formatAddress(node.host(), node.port());
         }
 
-        /** Returns true if Kafka responds. A connection isn't enough, because a paused process accepts it. */
-        public static boolean responds(Node node, int timeoutMs, String protocol) {
+        /** Only opens a connection, which no broker counts as a failed authentication. */
+        public static PortState knock(Node node) {
             try {
-                askVersions(node, timeoutMs, protocol);
-                return true;
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SSLException;
-            }
-        }
-
-        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
-            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
-        }
-
-        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
-        public static boolean respondsAs(Node node, int timeoutMs, String protocol) {
-            try {
-                return !isAnotherNode(node, timeoutMs, protocol);
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SSLException;
+                connect(node).close();
+                return PortState.OPEN;
+            } catch (IOException | IllegalArgumentException e) {
+                return e instanceof ConnectException ? PortState.CLOSED : PortState.NO_ROUTE;
             }
         }
 
         /**
-         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
-         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
-         *
-         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
+         * Explains a disconnect. If the client uses TLS, this sends nothing, because its settings may well be right.
          */
-        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                return false;
+        static Problem explain(Node node, String protocol) {
+            PortState port = knock(node);
+            if (port != PortState.OPEN) {
+                return new Problem(port, CLOSED.text);
             }
 
-            try {
-                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
-                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-                boolean listsFenced = describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS;
-                var brokers = listsFenced
-                        ? registeredNodes(node, EndpointType.BROKER, timeoutMs)
-                        : liveBrokers(node, timeoutMs);
-                return !brokers.isEmpty() && !brokers.containsKey(node.id());
-            } catch (IOException | RuntimeException e) {
-                // Kafka has responded once, and nothing proves that it is another node.
-                return false;
+            int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);
+            if (firstByte == TLS_ALERT) {
+                return needsProtocol("the listener requires TLS", protocol.replace("PLAINTEXT", "SSL"));
             }
+            return firstByte > 0
+                    ? new Problem(PortState.CLOSED, "the server on that port isn't Kafka, or requires TLS")
+                    : SILENT;
         }
 
-        /** Lists the controllers, or the brokers including the fenced ones. */
-        static Map<Integer, Node> registeredNodes(Node node, EndpointType type, int timeoutMs) throws IOException {
-            boolean isBroker = type == EndpointType.BROKER;
-            var data =
-                    new DescribeClusterRequestData().setEndpointType(type.id()).setIncludeFencedBrokers(isBroker);
-            var request = new DescribeClusterRequest.Builder(data).build(isBroker ? LISTS_FENCED_BROKERS : 1);
-            return ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
+        static Problem needsProtocol(String problem, String protocol) {
+            return new Problem(
+                    PortState.REJECTS,
+                    problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
-        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
-            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        /** Kafka's response begins with its size, whose first byte is 0. */
+        static boolean respondsInPlaintext(Node node) {
+            return firstResponseByte(node) == 0;
         }
 
-        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
-        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Executor newThread = task -> new Thread(task).start();
-            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-            for (Node node : nodes) {
-                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
-                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
-            }
-            Function<String, State> awaitState = address -> states.get(address).join();
-            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
-        }
-
-        private static State probe(Node node, int timeoutMs, String protocol) {
-            State afterDisconnect = SILENT;
-            try {
-                long startNanos = System.nanoTime();
-                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) {
-                    return new State("security.protocol requires TLS, but the listener doesn't use it");
-                } else if (!protocol.equals("PLAINTEXT")) {
-                    return USABLE;
-                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                    return CONTROLLER;
-                }
-
-                // A client continues with the addresses in the metadata, so one of those must work too.
-                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
-                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
-                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
-                    return USABLE;
-                }
-                return new State("the cluster advertises the address " + address(brokers.get(0))
-                        + ", which is unreachable. Check advertised.listeners on the brokers");
-            } catch (SSLException e) {
-                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
-            } catch (UnknownHostException e) {
-                return new State("the host name is unknown");
-            } catch (ConnectException | NoRouteToHostException e) {
-                return CLOSED;
-            } catch (ProtocolException e) {
-                return new State("the server on that port isn't Kafka");
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
-            }
-        }
-
-        private static State needsProtocol(String problem, String protocol) {
-            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
-        }
-
-        /**
-         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
-         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
-         *
-         * @throws SSLException if the listener uses TLS
-         */
-        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
-            try {
-                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
-            } catch (ConnectException | NoRouteToHostException e) {
-                throw e;
-            } catch (SocketTimeoutException | SocketException | EOFException e) {
-                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
-                    throw new SSLException("the listener uses TLS");
-                }
-                throw e;
-            }
-        }
-
-        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(tlsHello(node));
-                int recordType = socket.getInputStream().read();
-                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
-            } catch (IOException | NoSuchAlgorithmException e) {
-                return false;
-            }
-        }
-
-        /** The hello includes the host name, by which a proxy may choose the broker. */
-        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
-            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-            engine.setUseClientMode(true);
-            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-            engine.wrap(ByteBuffer.allocate(0), hello);
-            return Arrays.copyOf(hello.array(), hello.position());
-        }
-
-        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
-        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
-                throws InterruptedException {
-            List<Callable<RoundTrip>> measurements = new ArrayList<>();
-            for (Node node : nodes) {
-                measurements.add(() -> {
-                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
-                    // A single measurement may include a pause of either JVM.
-                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
-                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
-                });
-            }
-
-            ExecutorService threads = Executors.newCachedThreadPool();
-            try {
-                return Optional.of(threads.invokeAny(measurements));
-            } catch (ExecutionException noResponse) {
-                return Optional.empty();
-            } finally {
-                threads.shutdown();
-            }
-        }
-
-        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(greeting);
-                long sentNanos = System.nanoTime();
-                if (socket.getInputStream().read() < 0) {
-                    throw new EOFException();
-                }
-                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
-            }
-        }
-
-        private static AbstractRequest versionsRequest() {
-            return new ApiVersionsRequest.Builder().build((short) 0);
-        }
-
-        private static RequestHeader headerOf(AbstractRequest request) {
-            return new RequestHeader(request.apiKey(), request.version(), "", 1);
-        }
-
-        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
-        private static byte[] frame(AbstractRequest request) {
-            ByteBuffer body = request.serializeWithHeader(headerOf(request));
-            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
-                    .putInt(body.remaining())
-                    .put(body)
-                    .array();
-        }
-
-        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
-        static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(frame(request));
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                int size = in.readInt();
-                int firstByte = size >>> 24;
-                if (firstByte != 0) {
-                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
-                }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
+        private static int firstResponseByte(Node node) {
+            try (Socket socket = connect(node)) {
+                socket.getOutputStream().write(VERSIONS_REQUEST);
+                return socket.getInputStream().read();
+            } catch (IOException e) {
+                return -1;
             }
         }
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
-        public static Socket connect(Node node, int timeoutMs) throws IOException {
+        private static Socket connect(Node node) throws IOException {
             IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
-                    socket.connect(new InetSocketAddress(address, node.port()), timeoutMs);
-                    socket.setSoTimeout(timeoutMs);
+                    socket.connect(new InetSocketAddress(address, node.port()), PROBE_TIMEOUT_MS);
+                    socket.setSoTimeout(PROBE_TIMEOUT_MS);
                     return socket;
                 } catch (IOException e) {
                     socket.close();
@@ -3004,7 +4188,7 @@ public class KillNode implements Callable<Integer> {
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
-                return unreachable(cluster, Endpoint.SILENT.problem());
+                return unreachable(cluster, Endpoint.SILENT.text());
             } else if (e instanceof ConfigException) {
                 return invalidProperties(e);
             } else if (e.getCause() != null) {
@@ -3215,176 +4399,6 @@ public class KillNode implements Callable<Integer> {
         /** The texts in picocli's annotations are format strings. */
         private static String expand(String text) {
             return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
-        }
-    }
-
-    /**
-     * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes. The
-     * forecasts of health and kill-node both use this model.
-     *
-     * @param controller the active controller's ID, {@link #NONE} or {@link #ZOOKEEPER}
-     * @param caughtUpVoters the voters that have the latest metadata. A voter that lags can't help to commit anything.
-     * @param downVoters a combined node can vote while its broker is down, so the two roles are listed separately
-     */
-    public record ImpactModel(
-            Collection<Integer> voters,
-            Collection<Integer> caughtUpVoters,
-            int controller,
-            Collection<Integer> downVoters,
-            Collection<Integer> downBrokers,
-            LinkFaults links) {
-        public static final int NONE = -1;
-
-        /** The cluster has no metadata quorum, so the model assumes that it can always elect partition leaders. */
-        public static final int ZOOKEEPER = -2;
-
-        /** The connections that the first node opens to the second. The opposite direction is a separate link. */
-        public record Link(int from, int to) {}
-
-        /** The links between nodes that are cut, and those that are slow enough to cause timeouts. */
-        public record LinkFaults(Set<Link> cut, Set<Link> slow) {
-            public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of());
-
-            /** This is far below every timeout of a local cluster. */
-            private static final int MAX_HARMLESS_DELAY_MS = 200;
-
-            /** Parses the lines of a local cluster's links/rules file. Rules for node 0 concern only the clients. */
-            public static LinkFaults parse(List<String> rules) {
-                Set<Link> cut = new HashSet<>();
-                Set<Link> slow = new HashSet<>();
-                List<Integer> nodes = new ArrayList<>();
-                List<Integer> isolated = new ArrayList<>();
-                for (String rule : rules) {
-                    if (!rule.matches("[a-z]+ [1-9]\\d*( \\d+)*")) {
-                        continue;
-                    }
-
-                    String[] words = rule.split(" ");
-                    List<Integer> numbers =
-                            Stream.of(words).skip(1).map(Integer::valueOf).toList();
-                    switch (words[0]) {
-                        case "node" -> nodes.add(numbers.get(0));
-                        case "off", "alone" -> isolated.add(numbers.get(0));
-                        case "cut" -> cut.add(new Link(numbers.get(0), numbers.get(1)));
-                        case "slow" -> {
-                            if (numbers.get(2) > MAX_HARMLESS_DELAY_MS) {
-                                slow.add(new Link(numbers.get(0), numbers.get(1)));
-                            }
-                        }
-                        default -> throw new IllegalArgumentException("unknown link rule: " + rule);
-                    }
-                }
-
-                for (int node : isolated) {
-                    nodes.stream()
-                            .filter(other -> other != node)
-                            .forEach(other -> cut.addAll(List.of(new Link(node, other), new Link(other, node))));
-                }
-                return new LinkFaults(cut, slow);
-            }
-        }
-
-        /** Returns the model after these nodes have gone down in all of their roles. */
-        public ImpactModel without(Collection<Integer> nodes) {
-            return new ImpactModel(
-                    voters, caughtUpVoters, controller, union(downVoters, nodes), union(downBrokers, nodes), links);
-        }
-
-        /** Returns the worst case, in which every request on a slow link times out. */
-        public ImpactModel withSlowLinksCut() {
-            LinkFaults worstCase = new LinkFaults(union(links.cut, links.slow), Set.of());
-            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
-        }
-
-        public boolean hasQuorum() {
-            return controller == ZOOKEEPER || (controller != NONE && isMajority(connectedVoters()));
-        }
-
-        /** A voter with a cut link to the active controller doesn't follow it, but it can follow a new one. */
-        public List<Integer> remainingVoters() {
-            return voters.stream()
-                    .filter(id -> (caughtUpVoters.contains(id) || isCut(id, controller)) && !downVoters.contains(id))
-                    .toList();
-        }
-
-        /** Returns the size of the largest group of voters that can follow one controller. */
-        public long connectedVoters() {
-            if (keepsController()) {
-                return support(controller);
-            }
-            return remainingVoters().stream().mapToLong(this::support).max().orElse(0);
-        }
-
-        /**
-         * Returns how many replicas of a partition stay in sync, or 0 if the partition goes offline. If several
-         * voters can win the election, this is the worst of the outcomes.
-         *
-         * @param leader the partition's leader, or a negative number if the metadata doesn't name one
-         * @param replicas the replicas in the order of their assignment
-         */
-        public int inSyncReplicas(int leader, List<Integer> isr, List<Integer> replicas) {
-            // Kafka replaces a leader with the first in-sync replica of the assignment.
-            List<Integer> candidates = Stream.concat(Stream.of(leader), replicas.stream())
-                    .filter(id -> isr.contains(id) && !downBrokers.contains(id))
-                    .distinct()
-                    .toList();
-            if (!hasQuorum()) {
-                return candidates.contains(leader) ? countFollowing(candidates) : 0;
-            }
-
-            // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's
-            // listener.
-            if (leader < 0 && isr.size() <= 1) {
-                return 0;
-            }
-
-            // A broker is fenced if it can't reach the active controller.
-            return possibleControllers().stream()
-                    .map(next ->
-                            candidates.stream().filter(id -> !isCut(id, next)).toList())
-                    .mapToInt(this::countFollowing)
-                    .min()
-                    .orElse(0);
-        }
-
-        /** Counts the first replica, which is the leader, and the replicas that can fetch from it. */
-        private int countFollowing(List<Integer> replicas) {
-            return (int)
-                    replicas.stream().filter(id -> !isCut(id, replicas.get(0))).count();
-        }
-
-        private List<Integer> possibleControllers() {
-            if (controller == ZOOKEEPER || keepsController()) {
-                return List.of(controller);
-            }
-            return remainingVoters().stream()
-                    .filter(id -> isMajority(support(id)))
-                    .toList();
-        }
-
-        private boolean keepsController() {
-            return controller >= 0 && !downVoters.contains(controller) && isMajority(support(controller));
-        }
-
-        /** Counts a controller and its followers. To win an election, it must also be able to request their votes. */
-        private long support(int candidate) {
-            return remainingVoters().stream()
-                    .filter(id -> !isCut(id, candidate) && (candidate == controller || !isCut(candidate, id)))
-                    .count();
-        }
-
-        private boolean isMajority(long voterCount) {
-            return voterCount * 2 > voters.size();
-        }
-
-        private boolean isCut(int from, int to) {
-            return links.cut.contains(new Link(from, to));
-        }
-
-        private static <T> Set<T> union(Collection<T> first, Collection<T> second) {
-            Set<T> union = new HashSet<>(first);
-            union.addAll(second);
-            return union;
         }
     }
 
@@ -3751,7 +4765,6 @@ public class KillNode implements Callable<Integer> {
         static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
-        private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -3799,7 +4812,8 @@ public class KillNode implements Callable<Integer> {
             File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
             return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
                     || CHOSEN_HOME.isEmpty()
-                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+                            && Endpoint.parse(DEFAULT_ADDRESSES).stream()
+                                    .anyMatch(node -> Endpoint.knock(node) == PortState.OPEN);
         }
 
         private static boolean hasProcess(File directory) {
@@ -3879,143 +4893,316 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
-     * Earlier versions reject every write with acks=all to such a partition.
+     * A lasting connection to one node, through Kafka's own network client with the user's settings. An admin client
+     * can't do this job, because it chooses the node itself. Use it from one thread at a time.
      */
-    public enum MinIsrCap {
-        CAPPED,
-        UNCAPPED,
-        UNKNOWN;
+    public static final class NodeClient implements AutoCloseable {
+        private static final String CLIENT_ID = "kraft-lab";
+        private static final int POLL_MS = 100;
+        private static final int NO_IDLE_TIMEOUT = -1;
+        private static final short LISTS_FENCED_BROKERS = 2;
 
-        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
-        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+        /** Without a limit, the client would take the first bytes of TLS or HTTP for a size, and run out of memory. */
+        private static final int MAX_RESPONSE_BYTES = 1 << 24;
 
-        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
-        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
-            try {
-                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
-                var features = admin.describeFeatures(options).featureMetadata().get();
-                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
-                if (versions == null) {
-                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+        /** A proxy without a node behind it closes a connection sooner than this. */
+        private static final long HELD_CONNECTION_NANOS = 900_000_000;
+
+        public final Node node;
+
+        /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
+        public volatile boolean wasDisconnected;
+
+        private final Clients clients;
+        private final NetworkClient network;
+
+        /** A request has got no response. */
+        public static final class Failure extends IOException {
+            public final transient Endpoint.Problem problem;
+
+            Failure(Endpoint.Problem problem) {
+                super(problem.text());
+                this.problem = problem;
+            }
+        }
+
+        public NodeClient(Clients clients, Node node) {
+            this.clients = clients;
+            this.node = node;
+            network = Clients.create(NodeClient::newNetwork, clients.properties());
+        }
+
+        /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
+        private static NetworkClient newNetwork(Properties properties) {
+            var config = new AdminClientConfig(properties);
+            var log = new LogContext();
+            var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+            var selector = new org.apache.kafka.common.network.Selector(
+                    MAX_RESPONSE_BYTES,
+                    NO_IDLE_TIMEOUT,
+                    new Metrics(),
+                    Time.SYSTEM,
+                    CLIENT_ID,
+                    Map.of(),
+                    false,
+                    channels,
+                    log);
+            return new NetworkClient(
+                    selector,
+                    new ManualMetadataUpdater(),
+                    properties.getProperty("client.id", CLIENT_ID),
+                    1,
+                    0,
+                    0,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Integer.MAX_VALUE,
+                    config.getLong("socket.connection.setup.timeout.ms"),
+                    config.getLong("socket.connection.setup.timeout.max.ms"),
+                    Time.SYSTEM,
+                    true,
+                    new ApiVersions(),
+                    log,
+                    MetadataRecoveryStrategy.NONE,
+                    BootstrapConfiguration.DISABLED,
+                    false);
+        }
+
+        /** Asks a node once, on a connection of its own. Another Kafka node on its port doesn't count. */
+        public static PortState check(Clients clients, Node node, int timeoutMs) {
+            try (NodeClient client = new NodeClient(clients, node)) {
+                return client.describe(timeoutMs).mayComeFrom(node.id()) || node.id() < 0
+                        ? PortState.RESPONDS
+                        : PortState.SILENT;
+            } catch (Failure e) {
+                return e.problem.state();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return PortState.UNKNOWN;
+            }
+        }
+
+        /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
+        public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
+            var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+            long offset = apis.data().finalizedFeaturesEpoch();
+            boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+
+            if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
+                EndpointType type = isController ? EndpointType.CONTROLLER : EndpointType.BROKER;
+                var request = new DescribeClusterRequestData()
+                        .setEndpointType(type.id())
+                        .setIncludeFencedBrokers(!isController);
+                var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
+                if (cluster.data().errorCode() == 0) {
+                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
                 }
-                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
-            } catch (ExecutionException e) {
-                return UNKNOWN;
+            }
+            if (isController) {
+                return new NodeView("", offset, List.of(), true);
+            }
+
+            var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+            return new NodeView(
+                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+        }
+
+        private static List<Node> sorted(Map<Integer, Node> nodesById) {
+            return List.copyOf(new TreeMap<>(nodesById).values());
+        }
+
+        /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
+        public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
+                throws Failure, InterruptedException {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
+            // An open connection may have been closed since its last use, so a second one gets a chance.
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                connect(deadlineNanos);
+                long nowMs = Time.SYSTEM.milliseconds();
+                network.send(network.newClientRequest(node.idString(), request, nowMs, true), nowMs);
+
+                List<ClientResponse> responses = List.of();
+                while (responses.isEmpty()) {
+                    responses = poll(deadlineNanos);
+                }
+                if (responses.get(0).versionMismatch() != null) {
+                    throw responses.get(0).versionMismatch();
+                } else if (responses.get(0).hasResponse()) {
+                    return responses.get(0).responseBody();
+                }
+                wasDisconnected = true;
+            }
+
+            // A SASL listener reports its versions to any client, and disconnects at the next request.
+            String protocol = clients.protocol();
+            throw new Failure(
+                    protocol.startsWith("SASL")
+                            ? Endpoint.SILENT
+                            : Endpoint.needsProtocol("the broker requires authentication", "SASL_" + protocol));
+        }
+
+        /** With each attempt, the client moves on to the next IP address of the host. */
+        private void connect(long deadlineNanos) throws Failure, InterruptedException {
+            long startNanos = System.nanoTime();
+            int failures = 0;
+            while (!network.ready(node, Time.SYSTEM.milliseconds())) {
+                poll(deadlineNanos);
+                if (network.authenticationException(node) != null) {
+                    throw new Failure(new Endpoint.Problem(
+                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
+                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
+                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+                    throw new Failure(problem);
+                }
             }
         }
 
-        private static MinIsrCap fromSettings(Map<String, String> settings) {
-            if (settings.isEmpty()) {
-                return UNKNOWN;
+        private long countAddresses() throws Failure {
+            try {
+                InetAddress[] all = InetAddress.getAllByName(node.host());
+                return Arrays.stream(all)
+                        .filter(address -> address.getClass() == all[0].getClass())
+                        .count();
+            } catch (UnknownHostException e) {
+                throw new Failure(new Endpoint.Problem(PortState.NO_ROUTE, "the host name is unknown"));
             }
-            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
         }
 
-        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
-        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
-            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.SILENT);
+            }
+
+            try {
+                return network.poll(POLL_MS, Time.SYSTEM.milliseconds());
+            } catch (RuntimeException invalidResponse) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.explain(node, clients.protocol()));
+            }
+        }
+
+        @Override
+        public void close() {
+            network.close();
         }
     }
 
-    /**
-     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
-     *
-     * @param inherited the topics that have no value of their own
-     * @param unreported the topics for which the broker omits the setting
-     * @param failures the topics whose settings couldn't be read
-     */
-    public record MinIsrs(
-            Map<String, Integer> byTopic,
-            Set<String> inherited,
-            Set<String> unreported,
-            Map<String, ExecutionException> failures) {
-        private static final String NAME = "min.insync.replicas";
+    /** Sends one request at a time to a node, on its own thread, so that a silent node delays no other. */
+    public static final class NodeLine {
+        /**
+         * A network fault can leave a connection dead for good, so it is replaced after this long. Each timeout doubles
+         * it.
+         */
+        private static final int FIRST_TIMEOUT_MS = 10_000;
 
-        /** Reads the settings of all the topics with one request. */
-        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
-            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
-            var responses =
-                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+        private static final long BACKOFF_AFTER_FAILURE_NANOS = 200_000_000;
+        private static final long BACKOFF_AFTER_REJECTION_NANOS = 5_000_000_000L;
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
-            for (var response : responses.values().entrySet()) {
-                String topic = response.getKey().name();
-                try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
-                } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                        found.failures.put(topic, e);
-                    }
-                }
-            }
-            return found;
+        /** Returns the action that records its result. */
+        interface Request {
+            Runnable send(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException;
         }
 
-        private void addTopic(String topic, ConfigEntry setting) {
-            OptionalInt value = valueIn(setting);
-            if (value.isEmpty()) {
-                unreported.add(topic);
-                return;
-            }
+        private final Node node;
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("node-line"));
 
-            byTopic.put(topic, value.getAsInt());
-            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-                inherited.add(topic);
+        /**
+         * A controller's listener often has no security, even if the brokers' listener has. The first entry is in use.
+         */
+        private final List<Clients> settings = new ArrayList<>();
+
+        private final int maxTimeoutMs;
+        private volatile NodeClient client;
+        private int timeoutMs;
+        private boolean isBusy;
+        private volatile long freeFromNanos = System.nanoTime();
+
+        NodeLine(Clients clients, Node node, boolean isController, Contact contact) {
+            this.node = node;
+            timeoutMs = contact.extend(FIRST_TIMEOUT_MS);
+            maxTimeoutMs = Math.max(timeoutMs, clients.timeoutMs());
+            settings.add(clients);
+            if (isController && !clients.protocol().equals("PLAINTEXT")) {
+                settings.add(clients.with(Map.of("security.protocol", "PLAINTEXT")));
             }
+        }
+
+        void adopt(NodeClient connected) {
+            client = connected;
+        }
+
+        boolean isFree() {
+            return !isBusy && System.nanoTime() - freeFromNanos >= 0;
         }
 
         /**
-         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
-         * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
+         * The line is busy until the caller has run the resulting action. That does nothing once the line is closed.
          */
-        public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
-                throws ExecutionException, InterruptedException {
-            if (inherited.isEmpty() || brokerIds.isEmpty()) {
-                return this;
-            }
-
-            var brokers =
-                    brokerIds.stream().map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)));
-            int highest = admin.describeConfigs(brokers.toList()).all().get().values().stream()
-                    .flatMapToInt(settings -> valueIn(settings.get(NAME)).stream())
-                    .max()
-                    .orElse(0);
-
-            Map<String, Integer> raised = new HashMap<>(byTopic);
-            inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
-            return new MinIsrs(raised, inherited, unreported, failures);
+        CompletableFuture<Runnable> start(Request request, Function<PortState, Runnable> onFailure) {
+            isBusy = true;
+            return CompletableFuture.supplyAsync(() -> send(request, onFailure), thread)
+                    .thenApply(result -> () -> {
+                        isBusy = false;
+                        if (!thread.isShutdown()) {
+                            result.run();
+                        }
+                    });
         }
 
-        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
-        public boolean exceedsReplicasOf(PartitionReplicas partition) {
-            return configuredFor(partition) > partition.replicas().size();
-        }
-
-        /** Queries the brokers' version only if one of the partitions depends on it. */
-        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
-                throws InterruptedException {
-            for (PartitionReplicas partition : partitions) {
-                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
-                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+        private Runnable send(Request request, Function<PortState, Runnable> onFailure) {
+            PortState state = PortState.SILENT;
+            for (int attempt = 0; attempt < settings.size(); attempt++) {
+                long startNanos = System.nanoTime();
+                try {
+                    client = client == null ? new NodeClient(settings.get(0), node) : client;
+                    return request.send(client, timeoutMs);
+                } catch (NodeClient.Failure e) {
+                    state = state == PortState.REJECTS ? state : e.problem.state();
+                } catch (InterruptedException | RuntimeException closedOrInvalid) {
+                    break;
                 }
+
+                boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
+                timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
+                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+                    break;
+                }
+                closeClient();
+                Collections.rotate(settings, 1);
             }
-            return MinIsrCap.UNKNOWN;
+
+            freeFromNanos = System.nanoTime()
+                    + (state == PortState.REJECTS ? BACKOFF_AFTER_REJECTION_NANOS : BACKOFF_AFTER_FAILURE_NANOS);
+            return onFailure.apply(state);
         }
 
-        /** Returns the partition with its effective min ISR. */
-        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
-            return partition.withMinIsr(configuredFor(partition), cap);
+        boolean takeDisconnect() {
+            NodeClient current = client;
+            boolean wasDisconnected = current != null && current.wasDisconnected;
+            if (wasDisconnected) {
+                current.wasDisconnected = false;
+            }
+            return wasDisconnected;
         }
 
-        private int configuredFor(PartitionReplicas partition) {
-            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        private void closeClient() {
+            if (client != null) {
+                client.close();
+                client = null;
+            }
         }
 
-        private static OptionalInt valueIn(ConfigEntry entry) {
-            boolean isNumber =
-                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
-            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        /** A pending request ends in the background, because a broker may log a broken handshake as a failed login. */
+        void close() {
+            thread.execute(this::closeClient);
+            thread.shutdown();
         }
     }
 
@@ -4321,159 +5508,6 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
-     * from the rules in this record.
-     *
-     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
-     * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
-     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
-     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
-     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
-     */
-    public record PartitionReplicas(
-            TopicPartition partition,
-            int leader,
-            List<Integer> isr,
-            List<Integer> replicas,
-            List<Integer> eligibleLeaders,
-            int minIsr,
-            List<Integer> adding) {
-        public static final int NO_LEADER_ID = -1;
-
-        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
-        public static final int UNKNOWN_MIN_ISR = 0;
-
-        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
-        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
-            boolean isLeaderNamed =
-                    partition.leader() != null && !partition.leader().isEmpty();
-            List<Integer> isr = sortedIds(partition.isr());
-
-            return new PartitionReplicas(
-                    new TopicPartition(topic, partition.partition()),
-                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
-                    isr,
-                    ClusterNodes.ids(partition.replicas()),
-                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
-                    UNKNOWN_MIN_ISR,
-                    List.of());
-        }
-
-        private static List<Integer> sortedIds(List<Node> nodes) {
-            List<Integer> ids = new ArrayList<>();
-            if (nodes != null) {
-                nodes.forEach(node -> ids.add(node.id()));
-            }
-            ids.sort(null);
-            return List.copyOf(ids);
-        }
-
-        public String topic() {
-            return partition.topic();
-        }
-
-        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
-            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
-        }
-
-        /**
-         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
-         */
-        public boolean isOnline() {
-            return leader >= 0 || isr.size() > 1;
-        }
-
-        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
-        public List<Integer> liveIsr(Set<Integer> downBrokers) {
-            return downBrokers.isEmpty()
-                    ? isr
-                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
-        }
-
-        /**
-         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
-         */
-        public List<Integer> missing(Set<Integer> downBrokers) {
-            List<Integer> liveIsr = liveIsr(downBrokers);
-            return replicas.stream()
-                    .filter(id -> !liveIsr.contains(id))
-                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
-                    .sorted()
-                    .toList();
-        }
-
-        /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
-        public boolean isOnlineIn(ImpactModel cluster) {
-            return cluster.inSyncReplicas(leader, isr, replicas) > 0;
-        }
-
-        /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
-        public boolean isWritableIn(ImpactModel cluster) {
-            return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
-        }
-
-        /**
-         * Returns the partition's state while the given brokers are down.
-         *
-         * @param canElectLeader whether an active controller is available to replace a dead leader
-         */
-        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!hasLeader(downBrokers, canElectLeader)) {
-                return PartitionState.NO_LEADER;
-            }
-
-            int liveCount = liveIsr(downBrokers).size();
-            if (liveCount < minIsr) {
-                return PartitionState.UNDER_MIN_ISR;
-            }
-            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
-                return PartitionState.HEALTHY;
-            }
-            if (liveCount == 1) {
-                return PartitionState.ONE_COPY_LEFT;
-            }
-            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
-        }
-
-        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!canElectLeader) {
-                return leader >= 0 && !downBrokers.contains(leader);
-            }
-            return isOnline() && !liveIsr(downBrokers).isEmpty();
-        }
-    }
-
-    /**
-     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
-     */
-    public enum PartitionState {
-        NO_LEADER,
-        UNDER_MIN_ISR,
-        ONE_COPY_LEFT,
-        AT_MIN_ISR,
-        UNDER_REPLICATED,
-        HEALTHY;
-
-        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
-        public boolean blocksWrites() {
-            return this == NO_LEADER || this == UNDER_MIN_ISR;
-        }
-
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
-        /** Returns the name used in events, such as "no-leader". */
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
     /** Finds the secrets in the user's commands and in their environment. Only the commands that run those need it. */
     public static final class ProgramSecrets {
         private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
@@ -4702,30 +5736,6 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-    }
-
-    /**
-     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
-     */
-    public record RoundTrip(int ms) {
-        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
-        private static final int PER_REQUEST = 4;
-
-        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
-        private static final int PER_NEW_CLIENT = 24;
-
-        /** The timeouts for a local cluster already allow for this round trip. */
-        private static final int LOCAL_MS = 10;
-
-        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
-        public int forRequestMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
-        }
-
-        /** Returns the timeout for a request that has to connect and authenticate first. */
-        public int forHandshakeMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
         }
     }
 
@@ -5749,66 +6759,6 @@ public class KillNode implements Callable<Integer> {
 
         private static int length(String text) {
             return text.codePointCount(0, text.length());
-        }
-    }
-
-    /** Identifies the voters of a metadata quorum, and checks which of them follow its leader. */
-    public static final class Voters {
-        private static final long MAX_FETCH_AGE_MS = 3_000;
-        private static final long NEVER_FETCHED = -1;
-
-        /**
-         * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
-         * this setting isn't part of the client library.
-         */
-        public static List<Node> parseSetting(String setting) {
-            if (setting == null || !setting.contains("@")) {
-                return List.of();
-            }
-            return Stream.of(setting.split(",")).map(Voters::parseVoter).toList();
-        }
-
-        /** Parses an entry in the form ID@HOST:PORT. */
-        private static Node parseVoter(String entry) {
-            String[] idAndAddress = entry.strip().split("@", 2);
-            int id = Integer.parseInt(idAndAddress[0]);
-            return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
-        }
-
-        /** Returns the voters at their controller ports. Kafka reports these since version 3.9. */
-        public static Map<Integer, Node> endpoints(QuorumInfo quorum) {
-            Map<Integer, Node> voters = new TreeMap<>();
-            quorum.nodes().forEach((id, node) -> {
-                node.endpoints().forEach(listener -> voters.put(id, new Node(id, listener.host(), listener.port())));
-            });
-            return voters;
-        }
-
-        /** Returns the leader and the voters that have recently fetched from it. */
-        public static Set<Integer> followers(QuorumInfo quorum) {
-            return quorum.voters().stream()
-                    .filter(voter -> isRecent(voter.lastFetchTimestamp(), quorum))
-                    .map(voter -> voter.replicaId())
-                    .collect(toCollection(TreeSet::new));
-        }
-
-        /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
-        public static Set<Integer> caughtUp(QuorumInfo quorum) {
-            return quorum.voters().stream()
-                    .filter(voter -> isRecent(voter.lastCaughtUpTimestamp(), quorum))
-                    .map(voter -> voter.replicaId())
-                    .collect(toCollection(TreeSet::new));
-        }
-
-        static boolean isRecent(OptionalLong timeMs, QuorumInfo quorum) {
-            return leaderTimeMs(quorum) - timeMs.orElse(NEVER_FETCHED) <= MAX_FETCH_AGE_MS;
-        }
-
-        /** The leader reports its current time as its own last fetch, so this machine's clock doesn't matter. */
-        static long leaderTimeMs(QuorumInfo quorum) {
-            return quorum.voters().stream()
-                    .flatMapToLong(voter -> voter.lastFetchTimestamp().stream())
-                    .reduce(NEVER_FETCHED, Math::max);
         }
     }
 

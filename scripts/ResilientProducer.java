@@ -28,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.*;
 import java.nio.charset.Charset;
 import java.nio.file.*;
-import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -39,6 +38,7 @@ import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
 import javax.net.ssl.*;
+import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.*;
@@ -46,10 +46,15 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,7 +71,8 @@ import picocli.CommandLine.TypeConversionException;
  * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
  * may still be written, which makes the second one a duplicate.
  *
- * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
+ * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "resilient-producer",
@@ -748,8 +754,7 @@ public class ResilientProducer implements Callable<Integer> {
         static TopicStart fetch(Clients clients, String topic) throws Exception {
             List<TopicPartition> partitions = new ArrayList<>();
 
-            RoundTrip roundTrip = clients.measureRoundTrip();
-            try (ConnectedAdmin client = clients.connectAdmin(roundTrip)) {
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 var found = client.admin()
                         .describeTopics(List.of(topic))
                         .allTopicNames()
@@ -758,7 +763,7 @@ public class ResilientProducer implements Callable<Integer> {
                 found.get(topic).partitions().forEach(p -> partitions.add(new TopicPartition(topic, p.partition())));
 
                 var latest = partitions.stream().collect(toMap(p -> p, p -> OffsetSpec.latest()));
-                int timeoutMs = Math.min(roundTrip.forHandshakeMs(OFFSETS_TIMEOUT_MS), clients.timeoutMs());
+                int timeoutMs = Math.min(client.contact().extend(OFFSETS_TIMEOUT_MS), clients.timeoutMs());
                 var ends = client.admin().listOffsets(latest, new ListOffsetsOptions().timeoutMs(timeoutMs));
                 List<Long> offsets = new ArrayList<>();
                 for (TopicPartition partition : partitions) {
@@ -1628,30 +1633,7 @@ public class ResilientProducer implements Callable<Integer> {
         return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
-
-    public static final int OK = 0;
-    public static final int FAILED = 1;
-    public static final int USAGE = 2;
-    public static final int UNREACHABLE = 10;
-    public static final int ALL_FAILED = 16;
-    public static final int INTERRUPTED = 130;
-
-    /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements IntSupplier {
-        public final int code;
-
-        public Exit(int code, String message) {
-            super(message);
-            this.code = code;
-        }
-
-        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
-        @Override
-        public int getAsInt() {
-            return code;
-        }
-    }
+    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
 
     /** Gives each value of the producer's acks setting one spelling. In Kafka, -1 means the same as "all". */
     public static final class Acks implements CommandLine.ITypeConverter<String> {
@@ -1706,6 +1688,375 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns Kafka's name for the partition, such as orders-0. */
         public String name() {
             return replicas.partition().toString();
+        }
+    }
+
+    /** Lists the brokers of a cluster, and reads their settings. */
+    public static final class ClusterNodes {
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
+        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
+                }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+            }
+        }
+
+        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
+            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+            try {
+                return response.all().get().get(resource).entries().stream()
+                        .filter(entry -> entry.value() != null)
+                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+            } catch (ExecutionException e) {
+                return Map.of();
+            }
+        }
+
+        public static List<Integer> ids(Collection<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        }
+    }
+
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+
+    /**
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
+     */
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        }
+    }
+
+    /**
+     * One node's own view of its cluster, which it can give without a quorum.
+     *
+     * @param offset the node's position in the metadata log, or -1 if it reports none
+     * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     */
+    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+        /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
+        public boolean mayComeFrom(int id) {
+            return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
+        }
+    }
+
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            List<Integer> ids = new ArrayList<>();
+            if (nodes != null) {
+                nodes.forEach(node -> ids.add(node.id()));
+            }
+            ids.sort(null);
+            return List.copyOf(ids);
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** How a node's port reacts to this client. */
+    public enum PortState {
+        UNKNOWN,
+        /** Kafka has responded. A connection or a TLS handshake isn't enough, because a proxy may provide those. */
+        RESPONDS,
+        /** The port accepts connections, and no request has been sent. */
+        OPEN,
+        /** The port accepts connections, but doesn't respond. The process may be paused or starting. */
+        SILENT,
+        /** The listener needs another protocol or other credentials, or the client rejects its certificate. */
+        REJECTS,
+        /** The port refuses connections, or a program other than Kafka has taken it. */
+        CLOSED,
+        /** The host neither accepts nor refuses connections, or its name is unknown. */
+        NO_ROUTE;
+
+        public boolean hasFailed() {
+            return this == SILENT || this == CLOSED || this == NO_ROUTE;
+        }
+
+        public boolean acceptsConnections() {
+            return this != UNKNOWN && this != CLOSED && this != NO_ROUTE;
+        }
+    }
+
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
+
+    public static final int OK = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int UNREACHABLE = 10;
+    public static final int ALL_FAILED = 16;
+    public static final int INTERRUPTED = 130;
+
+    /** An expected failure. Its message states the problem and the fix. */
+    public static class Exit extends RuntimeException implements IntSupplier {
+        public final int code;
+
+        public Exit(int code, String message) {
+            super(message);
+            this.code = code;
+        }
+
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
+        @Override
+        public int getAsInt() {
+            return code;
         }
     }
 
@@ -1766,14 +2117,11 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /**
-     * Creates the Kafka clients for one cluster.
+     * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
-        private static final int PROBE_TIMEOUT_MS = 1_500;
-        private static final int MAX_ROUND_TRIP_MS = 5_000;
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -1786,23 +2134,6 @@ public class ResilientProducer implements Callable<Integer> {
             return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
         }
 
-        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
-        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
-            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
-            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
-        }
-
-        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
-        public RoundTrip measureRoundTrip() throws InterruptedException {
-            return findRoundTrip().orElse(new RoundTrip(0));
-        }
-
-        /** Waits up to the timeout for a broker that responds. */
-        public ConnectedAdmin connectAdmin(RoundTrip roundTrip) throws ExecutionException, InterruptedException {
-            String usable = usableAddresses(Endpoint.SILENT);
-            return ConnectedAdmin.race(() -> adminAt("bootstrap.servers", usable, timeoutMs()), roundTrip);
-        }
-
         /** Returns a copy of the client properties with the overrides applied. */
         public Properties propertiesWith(Map<String, ?> overrides) {
             Properties copy = (Properties) properties.clone();
@@ -1810,93 +2141,19 @@ public class ResilientProducer implements Callable<Integer> {
             return copy;
         }
 
-        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
-        public Admin admin(Map<String, ?> overrides) {
-            Properties config = propertiesWith(overrides);
-            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
-
-            // The client rejects a request timeout that exceeds the timeout of the whole call.
-            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
-            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
-            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
-            return create(Admin::create, config);
+        public Clients with(Map<String, ?> overrides) {
+            return new Clients(propertiesWith(overrides), timeout, clusterName);
         }
 
-        /** Connects without a probe. The property is bootstrap.servers, or bootstrap.controllers (KIP-919). */
-        public Admin adminAt(String property, String addresses, int timeoutMs) {
-            var config = propertiesWith(Map.of("request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
-            config.remove("bootstrap.servers");
-            config.put(property, addresses);
-            return create(Admin::create, config);
-        }
-
-        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
-        public String usableAddresses(Endpoint.State... tolerated) {
-            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-
-            // Any other state comes from a server that has responded in time.
-            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
-            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
-                found = probePatiently(found);
-            }
-
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
-                if (found.containsKey(state)) {
-                    return found.get(state);
-                }
-            }
-
-            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
-            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
-        }
-
-        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
-        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
-            Map<Endpoint.State, String> found = firstResult;
-            long attemptMs = PROBE_TIMEOUT_MS;
-            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
-                long startNanos = System.nanoTime();
-                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
-                if (attemptMs <= PROBE_TIMEOUT_MS) {
-                    break;
-                }
-
-                found = probeInterruptibly((int) attemptMs);
-                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
-                    // No probe has timed out, so more time wouldn't help.
-                    break;
-                }
-            }
-            return found;
-        }
-
-        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
-        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
-            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
-            Daemons.start("probes", probes);
-            try {
-                return probes.get();
-            } catch (InterruptedException e) {
-                throw new InterruptException(e);
-            } catch (ExecutionException e) {
-                throw new CompletionException(e.getCause());
-            }
-        }
-
-        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        public int patienceMs() {
-            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
+        public Clients withTimeout(Duration other) {
+            return new Clients(properties, other, clusterName);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
         public static <T> T create(Function<Properties, T> constructor, Properties config) {
             try {
                 return constructor.apply(config);
-            } catch (KafkaException e) {
+            } catch (KafkaException | IllegalArgumentException | SecurityException e) {
                 boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
                 if (usesSasl && !config.containsKey("sasl.jaas.config")) {
                     throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
@@ -1906,89 +2163,66 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Lists the brokers of a cluster, and reads their settings. */
-    public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
-        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
-            try {
-                return response.all().get().get(resource).entries().stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-            } catch (ExecutionException e) {
-                return Map.of();
-            }
-        }
-
-        public static List<Integer> ids(Collection<Node> nodes) {
-            return nodes.stream().map(Node::id).toList();
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
-        }
-    }
-
     /**
-     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
-     * request doesn't have to cover a handshake.
+     * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
+     * chooses a random broker, and waits if that one is paused.
      */
-    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
-        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
-        private static final int MAX_CLIENTS = 4;
+    public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
+        private static final int FIRST_ATTEMPT_MS = 5_000;
+
+        /** The broker may fail just after it has responded, so this starts over until the timeout. */
+        public static ConnectedAdmin open(Clients clients) {
+            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+            for (int attempt = 1; ; attempt++) {
+                try (Contact contact = Contact.withBroker(clients)) {
+                    Admin admin = create(clients, contact.node());
+                    try {
+                        turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
+                        return new ConnectedAdmin(admin, contact);
+                    } catch (InterruptedException e) {
+                        admin.close(Duration.ZERO);
+                        throw new InterruptException(e);
+                    } catch (ExecutionException e) {
+                        admin.close(Duration.ZERO);
+                        if (!(e.getCause() instanceof RetriableException) || System.nanoTime() - deadlineNanos > 0) {
+                            throw Failures.toExit(e, clients.clusterName());
+                        }
+                    }
+                }
+            }
+        }
 
         /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
-         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
-         *
-         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
+         * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
          */
-        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
+        public static Admin create(Clients clients, Node broker) {
+            Properties config = clients.propertiesWith(Map.of(
+                    "bootstrap.servers",
+                    Endpoint.address(broker),
+                    "default.api.timeout.ms",
+                    clients.timeoutMs(),
+                    "retries",
+                    Integer.MAX_VALUE,
+                    "metadata.recovery.strategy",
+                    "none"));
+
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
+            config.merge(
+                    "request.timeout.ms",
+                    clients.timeoutMs(),
+                    (own, whole) -> Math.min(Integer.parseInt(own.toString().strip()), clients.timeoutMs()));
+            return Clients.create(Admin::create, config);
+        }
+
+        /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
+        public static void turnTo(Admin admin, Node broker, int timeoutMs)
                 throws ExecutionException, InterruptedException {
-            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
-            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
-            try {
-                while (true) {
-                    // The oldest clients stay, because a slow handshake needs all of its time.
-                    if (racing.size() == MAX_CLIENTS) {
-                        racing.removeLast().close(Duration.ZERO);
-                    }
-
-                    Admin client = newClient.get();
-                    racing.add(client);
-                    var response = client.describeCluster().nodes();
-                    response.whenComplete((nodes, error) -> {
-                        if (racing.contains(client)) {
-                            finished.add(Map.entry(client, response));
-                        }
-                    });
-
-                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
-                    if (first != null && racing.contains(first.getKey())) {
-                        first.getValue().get();
-                        racing.remove(first.getKey());
-                        return new ConnectedAdmin(first.getKey());
-                    }
-                }
-            } finally {
-                racing.forEach(loser -> loser.close(Duration.ZERO));
+            if (broker.id() >= 0) {
+                admin.describeFeatures(new DescribeFeaturesOptions()
+                                .nodeId(broker.id())
+                                .timeoutMs(timeoutMs))
+                        .featureMetadata()
+                        .get();
             }
         }
 
@@ -2163,6 +2397,167 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /**
+     * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
+     * slow handshake, so a late attempt keeps its whole timeout while the next address is tried beside it.
+     *
+     * @param handshakeMs how long the node took to connect, authenticate and respond
+     */
+    public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs) implements AutoCloseable {
+        private static final int NEXT_ADDRESS_AFTER_MS = 800;
+        private static final int RETRY_INTERVAL_MS = 500;
+
+        /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
+        private static final int MIN_ATTEMPTS = 3;
+
+        private static final int SAME_ADDRESS_AFTER_MS = 4_000;
+
+        /** No address has led to a response. */
+        public static final class Unreachable extends Exit {
+            public final transient Set<Endpoint.Problem> problems;
+
+            Unreachable(Clients clients, Set<Endpoint.Problem> problems) {
+                super(
+                        UNREACHABLE,
+                        Failures.unreachable(clients.clusterName(), describe(problems))
+                                .getMessage());
+                this.problems = problems;
+            }
+
+            private static String describe(Set<Endpoint.Problem> problems) {
+                return problems.stream()
+                        .map(Endpoint.Problem::text)
+                        .distinct()
+                        .sorted()
+                        .collect(joining(". At another address, "));
+            }
+        }
+
+        /**
+         * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
+         */
+        public static Contact withBroker(Clients clients) {
+            Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+            List<Node> brokers = bootstrap.view.nodes().stream()
+                    .filter(broker -> !broker.isFenced())
+                    .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
+                    .toList();
+            Optional<Node> same = brokers.stream()
+                    .filter(broker -> Endpoint.address(broker).equals(Endpoint.address(bootstrap.node)))
+                    .findFirst();
+            if (same.isPresent() || brokers.isEmpty()) {
+                return new Contact(
+                        same.orElse(bootstrap.node), bootstrap.client, bootstrap.view, bootstrap.handshakeMs);
+            }
+
+            try (bootstrap) {
+                return first(clients, brokers, EndpointType.BROKER);
+            } catch (Unreachable e) {
+                String text = "the cluster advertises the address " + Endpoint.address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
+                throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
+            }
+        }
+
+        /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
+        public static Contact first(Clients clients, List<Node> nodes, EndpointType type) {
+            var search = new Search(clients, type, new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
+            List<CompletableFuture<?>> attempts = new ArrayList<>();
+            try {
+                for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS) && !search.winner.isDone(); i++) {
+                    Node node = nodes.get(i % nodes.size());
+                    attempts.add(CompletableFuture.runAsync(() -> search.attempt(node), Daemons.NEW_THREAD));
+                    if (attempts.size() == nodes.size()) {
+                        CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
+                                .thenRun(search::giveUp);
+                    }
+
+                    boolean hasNext = attempts.size() < nodes.size();
+                    var next = hasNext ? CompletableFuture.anyOf(search.winner, attempts.get(i)) : search.winner.copy();
+                    next.completeOnTimeout(
+                                    null,
+                                    hasNext ? NEXT_ADDRESS_AFTER_MS : SAME_ADDRESS_AFTER_MS,
+                                    TimeUnit.MILLISECONDS)
+                            .get();
+                }
+                return search.winner.get();
+            } catch (InterruptedException e) {
+                search.giveUp();
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+            }
+        }
+
+        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+        private record Search(
+                Clients clients, EndpointType type, CompletableFuture<Contact> winner, Set<Endpoint.Problem> problems) {
+            void attempt(Node node) {
+                try {
+                    NodeClient client = new NodeClient(clients, node);
+                    if (reach(client).filter(winner::complete).isEmpty()) {
+                        client.close();
+                    }
+                } catch (InterruptedException | RuntimeException | Error e) {
+                    winner.completeExceptionally(e);
+                }
+            }
+
+            /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
+            private Optional<Contact> reach(NodeClient client) throws InterruptedException {
+                long firstNanos = System.nanoTime();
+                Endpoint.Problem problem;
+                for (boolean isFirst = true; ; isFirst = false) {
+                    long startNanos = System.nanoTime();
+                    try {
+                        NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
+                        if (!view.isController() || type == EndpointType.CONTROLLER) {
+                            return Optional.of(new Contact(client.node, client, view, millisSince(startNanos)));
+                        }
+                        problem = Endpoint.CONTROLLER;
+                    } catch (NodeClient.Failure e) {
+                        problem =
+                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                    }
+
+                    if (!problem.equals(Endpoint.SILENT)
+                            || winner.isDone()
+                            || millisSince(firstNanos) > clients.timeoutMs()) {
+                        problems.add(problem);
+                        return Optional.empty();
+                    }
+                    Thread.sleep(RETRY_INTERVAL_MS);
+                }
+            }
+
+            private Endpoint.Problem explainSilence(Node node) {
+                boolean lacksTls =
+                        clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
+                String text = "security.protocol requires TLS, but the listener doesn't use it";
+                return lacksTls ? new Endpoint.Problem(PortState.REJECTS, text) : Endpoint.SILENT;
+            }
+
+            void giveUp() {
+                winner.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+            }
+        }
+
+        /** Extends a timeout that suits a local cluster by the time that a new connection to this one may take. */
+        public int extend(int localTimeoutMs) {
+            return localTimeoutMs + 2 * handshakeMs;
+        }
+
+        private static int millisSince(long startNanos) {
+            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
     /** Replaces the characters that a terminal would interpret with escapes, which are also valid in JSON. */
     public static final class ControlCharacters {
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
@@ -2181,6 +2576,9 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Creates threads that don't keep the JVM alive. */
     public static final class Daemons {
+        /** The common pool has one thread on a small machine, so a task that may block gets its own. */
+        public static final Executor NEW_THREAD = task -> start("task", task);
+
         public static Thread start(String name, Runnable task) {
             Thread thread = named(name).newThread(task);
             thread.start();
@@ -2196,26 +2594,24 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
+    /** Parses addresses, and explains why Kafka's client has failed at one. The client only reports a disconnect. */
     public static final class Endpoint {
-        public record State(String problem) {}
+        public record Problem(PortState state, String text) {}
 
-        public static final State USABLE = new State("");
-        public static final State CONTROLLER =
-                new State("the port belongs to a controller. Specify a broker's port instead");
-        public static final State SILENT =
-                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
-        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
-                + " './jbang cluster up', or specify your own with --bootstrap-server");
+        public static final Problem CONTROLLER =
+                new Problem(PortState.REJECTS, "the port belongs to a controller. Specify a broker's port instead");
+        public static final Problem SILENT = new Problem(
+                PortState.SILENT, "there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final Problem CLOSED = new Problem(
+                PortState.CLOSED,
+                "nothing is listening there. Start a cluster with"
+                        + " './jbang cluster up', or specify your own with --bootstrap-server");
 
-        /** In place of a security.protocol, this asks only whether Kafka responds. */
-        public static final String ANY = "any";
-
+        private static final int PROBE_TIMEOUT_MS = 2_000;
         private static final int TLS_ALERT = 0x15;
-        private static final int TLS_HANDSHAKE = 0x16;
 
-        /** A broker may take this many times as long to respond as the bootstrap server did. */
-        private static final int SLOWDOWN_TOLERATED = 4;
+        /** This is an ApiVersions request in version 0, which every Kafka server accepts. */
+        private static final byte[] VERSIONS_REQUEST = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
 
         /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
         public static List<Node> parse(String addresses) {
@@ -2235,178 +2631,62 @@ public class ResilientProducer implements Callable<Integer> {
             return Utils.formatAddress(node.host(), node.port());
         }
 
-        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
-            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
-        }
-
-        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
-            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
-        }
-
-        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
-        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Executor newThread = task -> new Thread(task).start();
-            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-            for (Node node : nodes) {
-                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
-                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
-            }
-            Function<String, State> awaitState = address -> states.get(address).join();
-            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
-        }
-
-        private static State probe(Node node, int timeoutMs, String protocol) {
-            State afterDisconnect = SILENT;
+        /** Only opens a connection, which no broker counts as a failed authentication. */
+        public static PortState knock(Node node) {
             try {
-                long startNanos = System.nanoTime();
-                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) {
-                    return new State("security.protocol requires TLS, but the listener doesn't use it");
-                } else if (!protocol.equals("PLAINTEXT")) {
-                    return USABLE;
-                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                    return CONTROLLER;
-                }
-
-                // A client continues with the addresses in the metadata, so one of those must work too.
-                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
-                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
-                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
-                    return USABLE;
-                }
-                return new State("the cluster advertises the address " + address(brokers.get(0))
-                        + ", which is unreachable. Check advertised.listeners on the brokers");
-            } catch (SSLException e) {
-                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
-            } catch (UnknownHostException e) {
-                return new State("the host name is unknown");
-            } catch (ConnectException | NoRouteToHostException e) {
-                return CLOSED;
-            } catch (ProtocolException e) {
-                return new State("the server on that port isn't Kafka");
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
+                connect(node).close();
+                return PortState.OPEN;
+            } catch (IOException | IllegalArgumentException e) {
+                return e instanceof ConnectException ? PortState.CLOSED : PortState.NO_ROUTE;
             }
-        }
-
-        private static State needsProtocol(String problem, String protocol) {
-            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
         /**
-         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
-         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
-         *
-         * @throws SSLException if the listener uses TLS
+         * Explains a disconnect. If the client uses TLS, this sends nothing, because its settings may well be right.
          */
-        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
-            try {
-                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
-            } catch (ConnectException | NoRouteToHostException e) {
-                throw e;
-            } catch (SocketTimeoutException | SocketException | EOFException e) {
-                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
-                    throw new SSLException("the listener uses TLS");
-                }
-                throw e;
-            }
-        }
-
-        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(tlsHello(node));
-                int recordType = socket.getInputStream().read();
-                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
-            } catch (IOException | NoSuchAlgorithmException e) {
-                return false;
-            }
-        }
-
-        /** The hello includes the host name, by which a proxy may choose the broker. */
-        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
-            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-            engine.setUseClientMode(true);
-            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-            engine.wrap(ByteBuffer.allocate(0), hello);
-            return Arrays.copyOf(hello.array(), hello.position());
-        }
-
-        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
-        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
-                throws InterruptedException {
-            List<Callable<RoundTrip>> measurements = new ArrayList<>();
-            for (Node node : nodes) {
-                measurements.add(() -> {
-                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
-                    // A single measurement may include a pause of either JVM.
-                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
-                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
-                });
+        static Problem explain(Node node, String protocol) {
+            PortState port = knock(node);
+            if (port != PortState.OPEN) {
+                return new Problem(port, CLOSED.text);
             }
 
-            ExecutorService threads = Executors.newCachedThreadPool();
-            try {
-                return Optional.of(threads.invokeAny(measurements));
-            } catch (ExecutionException noResponse) {
-                return Optional.empty();
-            } finally {
-                threads.shutdown();
+            int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);
+            if (firstByte == TLS_ALERT) {
+                return needsProtocol("the listener requires TLS", protocol.replace("PLAINTEXT", "SSL"));
             }
+            return firstByte > 0
+                    ? new Problem(PortState.CLOSED, "the server on that port isn't Kafka, or requires TLS")
+                    : SILENT;
         }
 
-        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(greeting);
-                long sentNanos = System.nanoTime();
-                if (socket.getInputStream().read() < 0) {
-                    throw new EOFException();
-                }
-                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
-            }
+        static Problem needsProtocol(String problem, String protocol) {
+            return new Problem(
+                    PortState.REJECTS,
+                    problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
-        private static AbstractRequest versionsRequest() {
-            return new ApiVersionsRequest.Builder().build((short) 0);
+        /** Kafka's response begins with its size, whose first byte is 0. */
+        static boolean respondsInPlaintext(Node node) {
+            return firstResponseByte(node) == 0;
         }
 
-        private static RequestHeader headerOf(AbstractRequest request) {
-            return new RequestHeader(request.apiKey(), request.version(), "", 1);
-        }
-
-        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
-        private static byte[] frame(AbstractRequest request) {
-            ByteBuffer body = request.serializeWithHeader(headerOf(request));
-            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
-                    .putInt(body.remaining())
-                    .put(body)
-                    .array();
-        }
-
-        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
-        static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(frame(request));
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                int size = in.readInt();
-                int firstByte = size >>> 24;
-                if (firstByte != 0) {
-                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
-                }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
+        private static int firstResponseByte(Node node) {
+            try (Socket socket = connect(node)) {
+                socket.getOutputStream().write(VERSIONS_REQUEST);
+                return socket.getInputStream().read();
+            } catch (IOException e) {
+                return -1;
             }
         }
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
-        public static Socket connect(Node node, int timeoutMs) throws IOException {
+        private static Socket connect(Node node) throws IOException {
             IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
-                    socket.connect(new InetSocketAddress(address, node.port()), timeoutMs);
-                    socket.setSoTimeout(timeoutMs);
+                    socket.connect(new InetSocketAddress(address, node.port()), PROBE_TIMEOUT_MS);
+                    socket.setSoTimeout(PROBE_TIMEOUT_MS);
                     return socket;
                 } catch (IOException e) {
                     socket.close();
@@ -2466,7 +2746,7 @@ public class ResilientProducer implements Callable<Integer> {
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
-                return unreachable(cluster, Endpoint.SILENT.problem());
+                return unreachable(cluster, Endpoint.SILENT.text());
             } else if (e instanceof ConfigException) {
                 return invalidProperties(e);
             } else if (e.getCause() != null) {
@@ -3035,7 +3315,6 @@ public class ResilientProducer implements Callable<Integer> {
         static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
-        private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -3083,7 +3362,8 @@ public class ResilientProducer implements Callable<Integer> {
             File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
             return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
                     || CHOSEN_HOME.isEmpty()
-                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+                            && Endpoint.parse(DEFAULT_ADDRESSES).stream()
+                                    .anyMatch(node -> Endpoint.knock(node) == PortState.OPEN);
         }
 
         private static boolean hasProcess(File directory) {
@@ -3163,125 +3443,216 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /**
-     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
-     * Earlier versions reject every write with acks=all to such a partition.
+     * A lasting connection to one node, through Kafka's own network client with the user's settings. An admin client
+     * can't do this job, because it chooses the node itself. Use it from one thread at a time.
      */
-    public enum MinIsrCap {
-        CAPPED,
-        UNCAPPED,
-        UNKNOWN;
+    public static final class NodeClient implements AutoCloseable {
+        private static final String CLIENT_ID = "kraft-lab";
+        private static final int POLL_MS = 100;
+        private static final int NO_IDLE_TIMEOUT = -1;
+        private static final short LISTS_FENCED_BROKERS = 2;
 
-        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
-        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+        /** Without a limit, the client would take the first bytes of TLS or HTTP for a size, and run out of memory. */
+        private static final int MAX_RESPONSE_BYTES = 1 << 24;
 
-        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
-        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+        /** A proxy without a node behind it closes a connection sooner than this. */
+        private static final long HELD_CONNECTION_NANOS = 900_000_000;
+
+        public final Node node;
+
+        /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
+        public volatile boolean wasDisconnected;
+
+        private final Clients clients;
+        private final NetworkClient network;
+
+        /** A request has got no response. */
+        public static final class Failure extends IOException {
+            public final transient Endpoint.Problem problem;
+
+            Failure(Endpoint.Problem problem) {
+                super(problem.text());
+                this.problem = problem;
+            }
+        }
+
+        public NodeClient(Clients clients, Node node) {
+            this.clients = clients;
+            this.node = node;
+            network = Clients.create(NodeClient::newNetwork, clients.properties());
+        }
+
+        /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
+        private static NetworkClient newNetwork(Properties properties) {
+            var config = new AdminClientConfig(properties);
+            var log = new LogContext();
+            var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+            var selector = new org.apache.kafka.common.network.Selector(
+                    MAX_RESPONSE_BYTES,
+                    NO_IDLE_TIMEOUT,
+                    new Metrics(),
+                    Time.SYSTEM,
+                    CLIENT_ID,
+                    Map.of(),
+                    false,
+                    channels,
+                    log);
+            return new NetworkClient(
+                    selector,
+                    new ManualMetadataUpdater(),
+                    properties.getProperty("client.id", CLIENT_ID),
+                    1,
+                    0,
+                    0,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Integer.MAX_VALUE,
+                    config.getLong("socket.connection.setup.timeout.ms"),
+                    config.getLong("socket.connection.setup.timeout.max.ms"),
+                    Time.SYSTEM,
+                    true,
+                    new ApiVersions(),
+                    log,
+                    MetadataRecoveryStrategy.NONE,
+                    BootstrapConfiguration.DISABLED,
+                    false);
+        }
+
+        /** Asks each node once, in parallel, and returns those on whose ports Kafka doesn't respond in time. */
+        public static List<Node> findSilent(Clients clients, Collection<Node> nodes, int timeoutMs) {
+            Map<Node, CompletableFuture<PortState>> ports = new HashMap<>();
+            for (Node node : nodes) {
+                ports.put(
+                        node, CompletableFuture.supplyAsync(() -> check(clients, node, timeoutMs), Daemons.NEW_THREAD));
+            }
+            return nodes.stream()
+                    .filter(node -> ports.get(node).join() != PortState.RESPONDS)
+                    .toList();
+        }
+
+        /** Asks a node once, on a connection of its own. Another Kafka node on its port doesn't count. */
+        public static PortState check(Clients clients, Node node, int timeoutMs) {
+            try (NodeClient client = new NodeClient(clients, node)) {
+                return client.describe(timeoutMs).mayComeFrom(node.id()) || node.id() < 0
+                        ? PortState.RESPONDS
+                        : PortState.SILENT;
+            } catch (Failure e) {
+                return e.problem.state();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return PortState.UNKNOWN;
+            }
+        }
+
+        /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
+        public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
+            var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+            long offset = apis.data().finalizedFeaturesEpoch();
+            boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+
+            if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
+                EndpointType type = isController ? EndpointType.CONTROLLER : EndpointType.BROKER;
+                var request = new DescribeClusterRequestData()
+                        .setEndpointType(type.id())
+                        .setIncludeFencedBrokers(!isController);
+                var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
+                if (cluster.data().errorCode() == 0) {
+                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                }
+            }
+            if (isController) {
+                return new NodeView("", offset, List.of(), true);
+            }
+
+            var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+            return new NodeView(
+                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+        }
+
+        private static List<Node> sorted(Map<Integer, Node> nodesById) {
+            return List.copyOf(new TreeMap<>(nodesById).values());
+        }
+
+        /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
+        public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
+                throws Failure, InterruptedException {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
+            // An open connection may have been closed since its last use, so a second one gets a chance.
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                connect(deadlineNanos);
+                long nowMs = Time.SYSTEM.milliseconds();
+                network.send(network.newClientRequest(node.idString(), request, nowMs, true), nowMs);
+
+                List<ClientResponse> responses = List.of();
+                while (responses.isEmpty()) {
+                    responses = poll(deadlineNanos);
+                }
+                if (responses.get(0).versionMismatch() != null) {
+                    throw responses.get(0).versionMismatch();
+                } else if (responses.get(0).hasResponse()) {
+                    return responses.get(0).responseBody();
+                }
+                wasDisconnected = true;
+            }
+
+            // A SASL listener reports its versions to any client, and disconnects at the next request.
+            String protocol = clients.protocol();
+            throw new Failure(
+                    protocol.startsWith("SASL")
+                            ? Endpoint.SILENT
+                            : Endpoint.needsProtocol("the broker requires authentication", "SASL_" + protocol));
+        }
+
+        /** With each attempt, the client moves on to the next IP address of the host. */
+        private void connect(long deadlineNanos) throws Failure, InterruptedException {
+            long startNanos = System.nanoTime();
+            int failures = 0;
+            while (!network.ready(node, Time.SYSTEM.milliseconds())) {
+                poll(deadlineNanos);
+                if (network.authenticationException(node) != null) {
+                    throw new Failure(new Endpoint.Problem(
+                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
+                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
+                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+                    throw new Failure(problem);
+                }
+            }
+        }
+
+        private long countAddresses() throws Failure {
             try {
-                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
-                var features = admin.describeFeatures(options).featureMetadata().get();
-                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
-                if (versions == null) {
-                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
-                }
-                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
-            } catch (ExecutionException e) {
-                return UNKNOWN;
+                InetAddress[] all = InetAddress.getAllByName(node.host());
+                return Arrays.stream(all)
+                        .filter(address -> address.getClass() == all[0].getClass())
+                        .count();
+            } catch (UnknownHostException e) {
+                throw new Failure(new Endpoint.Problem(PortState.NO_ROUTE, "the host name is unknown"));
             }
         }
 
-        private static MinIsrCap fromSettings(Map<String, String> settings) {
-            if (settings.isEmpty()) {
-                return UNKNOWN;
-            }
-            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
-        }
-
-        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
-        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
-            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
-        }
-    }
-
-    /**
-     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
-     *
-     * @param inherited the topics that have no value of their own
-     * @param unreported the topics for which the broker omits the setting
-     * @param failures the topics whose settings couldn't be read
-     */
-    public record MinIsrs(
-            Map<String, Integer> byTopic,
-            Set<String> inherited,
-            Set<String> unreported,
-            Map<String, ExecutionException> failures) {
-        private static final String NAME = "min.insync.replicas";
-
-        /** Reads the settings of all the topics with one request. */
-        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
-            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
-            var responses =
-                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
-
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
-            for (var response : responses.values().entrySet()) {
-                String topic = response.getKey().name();
-                try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
-                } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                        found.failures.put(topic, e);
-                    }
-                }
-            }
-            return found;
-        }
-
-        private void addTopic(String topic, ConfigEntry setting) {
-            OptionalInt value = valueIn(setting);
-            if (value.isEmpty()) {
-                unreported.add(topic);
-                return;
+        private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.SILENT);
             }
 
-            byTopic.put(topic, value.getAsInt());
-            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-                inherited.add(topic);
+            try {
+                return network.poll(POLL_MS, Time.SYSTEM.milliseconds());
+            } catch (RuntimeException invalidResponse) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.explain(node, clients.protocol()));
             }
         }
 
-        public boolean hasFailure(Class<? extends Exception> type) {
-            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
-        }
-
-        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
-        public boolean exceedsReplicasOf(PartitionReplicas partition) {
-            return configuredFor(partition) > partition.replicas().size();
-        }
-
-        /** Queries the brokers' version only if one of the partitions depends on it. */
-        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
-                throws InterruptedException {
-            for (PartitionReplicas partition : partitions) {
-                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
-                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
-                }
-            }
-            return MinIsrCap.UNKNOWN;
-        }
-
-        /** Returns the partition with its effective min ISR. */
-        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
-            return partition.withMinIsr(configuredFor(partition), cap);
-        }
-
-        private int configuredFor(PartitionReplicas partition) {
-            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
-        }
-
-        private static OptionalInt valueIn(ConfigEntry entry) {
-            boolean isNumber =
-                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
-            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        @Override
+        public void close() {
+            network.close();
         }
     }
 
@@ -3524,149 +3895,6 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
-     * from the rules in this record.
-     *
-     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
-     * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
-     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
-     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
-     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
-     */
-    public record PartitionReplicas(
-            TopicPartition partition,
-            int leader,
-            List<Integer> isr,
-            List<Integer> replicas,
-            List<Integer> eligibleLeaders,
-            int minIsr,
-            List<Integer> adding) {
-        public static final int NO_LEADER_ID = -1;
-
-        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
-        public static final int UNKNOWN_MIN_ISR = 0;
-
-        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
-        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
-            boolean isLeaderNamed =
-                    partition.leader() != null && !partition.leader().isEmpty();
-            List<Integer> isr = sortedIds(partition.isr());
-
-            return new PartitionReplicas(
-                    new TopicPartition(topic, partition.partition()),
-                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
-                    isr,
-                    ClusterNodes.ids(partition.replicas()),
-                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
-                    UNKNOWN_MIN_ISR,
-                    List.of());
-        }
-
-        private static List<Integer> sortedIds(List<Node> nodes) {
-            List<Integer> ids = new ArrayList<>();
-            if (nodes != null) {
-                nodes.forEach(node -> ids.add(node.id()));
-            }
-            ids.sort(null);
-            return List.copyOf(ids);
-        }
-
-        public String topic() {
-            return partition.topic();
-        }
-
-        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
-            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
-        }
-
-        /**
-         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
-         */
-        public boolean isOnline() {
-            return leader >= 0 || isr.size() > 1;
-        }
-
-        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
-        public List<Integer> liveIsr(Set<Integer> downBrokers) {
-            return downBrokers.isEmpty()
-                    ? isr
-                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
-        }
-
-        /**
-         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
-         */
-        public List<Integer> missing(Set<Integer> downBrokers) {
-            List<Integer> liveIsr = liveIsr(downBrokers);
-            return replicas.stream()
-                    .filter(id -> !liveIsr.contains(id))
-                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
-                    .sorted()
-                    .toList();
-        }
-
-        /**
-         * Returns the partition's state while the given brokers are down.
-         *
-         * @param canElectLeader whether an active controller is available to replace a dead leader
-         */
-        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!hasLeader(downBrokers, canElectLeader)) {
-                return PartitionState.NO_LEADER;
-            }
-
-            int liveCount = liveIsr(downBrokers).size();
-            if (liveCount < minIsr) {
-                return PartitionState.UNDER_MIN_ISR;
-            }
-            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
-                return PartitionState.HEALTHY;
-            }
-            if (liveCount == 1) {
-                return PartitionState.ONE_COPY_LEFT;
-            }
-            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
-        }
-
-        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!canElectLeader) {
-                return leader >= 0 && !downBrokers.contains(leader);
-            }
-            return isOnline() && !liveIsr(downBrokers).isEmpty();
-        }
-    }
-
-    /**
-     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
-     */
-    public enum PartitionState {
-        NO_LEADER,
-        UNDER_MIN_ISR,
-        ONE_COPY_LEFT,
-        AT_MIN_ISR,
-        UNDER_REPLICATED,
-        HEALTHY;
-
-        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
-        public boolean blocksWrites() {
-            return this == NO_LEADER || this == UNDER_MIN_ISR;
-        }
-
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
-        /** Returns the name used in events, such as "no-leader". */
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
     /** Builds the parts of messages that must stay short, however large the cluster is. */
     public static final class Phrases {
         /** Returns a phrase such as "a, b, c and 7 more". */
@@ -3764,30 +3992,6 @@ public class ResilientProducer implements Callable<Integer> {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-    }
-
-    /**
-     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
-     */
-    public record RoundTrip(int ms) {
-        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
-        private static final int PER_REQUEST = 4;
-
-        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
-        private static final int PER_NEW_CLIENT = 24;
-
-        /** The timeouts for a local cluster already allow for this round trip. */
-        private static final int LOCAL_MS = 10;
-
-        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
-        public int forRequestMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
-        }
-
-        /** Returns the timeout for a request that has to connect and authenticate first. */
-        public int forHandshakeMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
         }
     }
 
@@ -4357,6 +4561,9 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
+        /** A notice about the stall is waiting, so the search gets less time than other steps. */
+        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
+
         private static final int LOOKUP_MS = 3_000;
         private static final int PROBE_TIMEOUT_MS = 1_000;
         private static final int MAX_NAMES = 8;
@@ -4365,6 +4572,7 @@ public class ResilientProducer implements Callable<Integer> {
         private final List<String> topics;
         private final List<Node> brokers = new ArrayList<>();
         private final List<PartitionReplicas> partitions = new ArrayList<>();
+        private int probeTimeoutMs = PROBE_TIMEOUT_MS;
         private boolean isMinIsrDenied;
 
         private StallDiagnosis(Clients clients, List<String> topics) {
@@ -4376,20 +4584,18 @@ public class ResilientProducer implements Callable<Integer> {
         public static String explain(Clients clients, List<String> topics) {
             StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
             try {
-                RoundTrip roundTrip = clients.measureRoundTrip();
-                diagnosis.readMetadata(roundTrip);
-                return diagnosis.describeCause(diagnosis.findSilentAddresses(roundTrip));
+                diagnosis.readMetadata();
+                return diagnosis.describeCause(diagnosis.findSilentAddresses());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return "The search for the cause was interrupted.";
             }
         }
 
-        private void readMetadata(RoundTrip roundTrip) throws InterruptedException {
-            int timeoutMs = roundTrip.forHandshakeMs(LOOKUP_MS);
-            Properties properties = clients.propertiesWith(Map.of("retries", Integer.MAX_VALUE));
-            Clients lookup = new Clients(properties, Duration.ofMillis(timeoutMs), clients.clusterName());
-            try (ConnectedAdmin client = lookup.connectAdmin(roundTrip)) {
+        private void readMetadata() throws InterruptedException {
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(CONNECT_TIMEOUT))) {
+                int timeoutMs = client.contact().extend(LOOKUP_MS);
+                probeTimeoutMs = client.contact().extend(PROBE_TIMEOUT_MS);
                 Admin admin = client.admin();
                 brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
                 for (TopicDescription topic :
@@ -4408,7 +4614,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
-        private List<String> findSilentAddresses(RoundTrip roundTrip) {
+        private List<String> findSilentAddresses() {
             List<Node> nodes = new ArrayList<>(brokers);
             if (partitions.isEmpty()) {
                 nodes.addAll(0, Endpoint.parse(clients.addresses()));
@@ -4417,11 +4623,9 @@ public class ResilientProducer implements Callable<Integer> {
                         .noneMatch(partition -> partition.replicas().contains(node.id())));
             }
 
-            String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
-            var found = Endpoint.probeAll(nodes, roundTrip.forRequestMs(PROBE_TIMEOUT_MS), protocol);
-            found.remove(Endpoint.USABLE);
-            return found.values().stream()
-                    .flatMap(addresses -> Arrays.stream(addresses.split(",")))
+            return NodeClient.findSilent(clients, nodes, probeTimeoutMs).stream()
+                    .map(Endpoint::address)
+                    .distinct()
                     .toList();
         }
 

@@ -19,10 +19,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.net.*;
-import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.*;
-import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -33,15 +31,22 @@ import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
 import javax.net.ssl.*;
+import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +61,8 @@ import picocli.CommandLine.TypeConversionException;
  * cluster with two dead nodes can still report 48 of 48. This script therefore also polls the quorum and each node's
  * port. If the quorum doesn't respond and the metadata has stopped changing, the quorum is lost.
  *
- * <p>You can stop reading at "Shared code". The rest is generated, and only lets this file run alone.
+ * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "watch-isr",
@@ -198,545 +204,241 @@ public class WatchIsr implements Callable<Integer> {
         default void onChange(Snapshot before, Snapshot now) {}
 
         default void onSnapshot(Snapshot now) {}
+
+        /** This precedes each snapshot that has an active controller. */
+        default void onQuorum(QuorumSample quorum) {}
     }
 
-    /** Polls the metadata, the quorum and the ports in parallel, and combines the latest responses into snapshots. */
+    /** Reads the topics from a broker that the observer has found usable, and combines both results into snapshots. */
     private static final class Poller implements AutoCloseable {
-        private static final int REQUEST_TIMEOUT_MS = 1_500;
-        private static final int SLOW_REQUEST_TIMEOUT_MS = 5_000;
-        private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int CONTROLLER_TIMEOUT_MS = 1_500;
 
-        /** A broker that hears from the controller is never more than this many metadata records behind. */
-        private static final int MAX_LAG_RECORDS = 10;
+        /** If there is a controller, this is enough time to ask it through other nodes. */
+        private static final int DETOUR_MS = 6_000;
 
-        /** If the metadata stalls for longer than any election, it is frozen even if all ports respond. */
-        private static final int MAX_ELECTION_MS = 10_000;
-
-        /** For this long after a controller has died, its last records may still be reaching the brokers. */
-        private static final long PROPAGATION_NANOS = 1_000_000_000;
-
-        /** The first requests to the quorum may be slow, and only a response can name a missing permission. */
-        private static final int MIN_QUORUM_ATTEMPTS = 3;
-
-        /** An active controller writes a record twice a second, even in an idle cluster. */
-        private static final long MIN_STALL_NANOS = 2_000_000_000;
-
-        private final Supplier<Clients> connection;
-        private final Settings settings;
+        private final Clients clients;
+        private final ClusterObserver observer;
         private final TopicReader topicReader;
         private final RecoveryTracker recoveries = new RecoveryTracker();
-        private final ExecutorService pool = Executors.newCachedThreadPool();
-        private final Poll<Metadata> metadata = new Poll<>(this::requestMetadata);
-        private final Poll<QuorumInfo> quorum = new Poll<>(this::requestQuorum);
-        private final Poll<Void> sizes = new Poll<>(this::requestSizes);
-        private final Map<Integer, Poll<Port>> ports = new TreeMap<>();
-        private final Map<Integer, Node> endpoints = new ConcurrentHashMap<>();
+        private final AdminPoll<Topics> topics;
+        private final AdminPoll<Void> sizes;
 
-        private volatile Clients clients;
-        private volatile RoundTrip roundTrip = new RoundTrip(0);
-        private volatile String brokerAddresses;
-        private volatile String controllerAddresses = "";
-        private volatile boolean areAllBrokersDown;
-        private volatile long highestOffset = -1;
-        private volatile long bootstrapNanos;
-        private boolean trustsSilence;
-        private int brokersTried;
-        private int lastResponseMs;
+        private ClusterState state;
 
-        // A single advance may just mean that a more current broker responded, so progress takes two.
-        private long lastAdvanceNanos = System.nanoTime();
-        private long progressNanos = lastAdvanceNanos;
+        /** When the quorum stopped responding, or null while it responds. */
+        private Instant unansweredSince;
 
-        /** When the metadata was last known to have stalled. A missing response alone doesn't show that. */
-        private long stallSeenNanos = lastAdvanceNanos;
-
-        /** One broker's view of the cluster, and its position in the metadata log at a certain time. */
-        private record Metadata(List<Node> brokers, Topics topics, long offset, long askedNanos) {}
-
-        Poller(Supplier<Clients> connection, Settings settings) {
-            this.connection = connection;
-            this.settings = settings;
+        Poller(Clients clients, Settings settings) {
+            this.clients = clients;
+            observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
+            observer.trustsSilence |= settings.injectsFaults;
             topicReader = new TopicReader(settings);
+            topics = new AdminPoll<>(clients, observer.contact);
+            sizes = new AdminPoll<>(clients, observer.contact);
+            state = observer.judge();
         }
 
-        /** Returns false if the cluster that is awaited hasn't started yet. Call this until it returns true. */
-        boolean findCluster() throws InterruptedException {
-            clients = connection.get();
-            brokerAddresses = settings.waitsForCluster
-                    ? clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED)
-                    : clients.usableAddresses();
+        /** Starts the requests that aren't still running, and collects the responses that arrive in the given time. */
+        void poll(Duration wait) throws InterruptedException {
+            long deadlineNanos = System.nanoTime() + wait.toNanos();
+            List<Node> brokers = state.brokers();
+            int controllerTimeoutMs = state.status().isLeaderless() || state.unansweredMs() > CONTROLLER_TIMEOUT_MS
+                    ? 0
+                    : observer.contact.extend(CONTROLLER_TIMEOUT_MS);
+            topics.start(state, (admin, timeoutMs) -> topicReader.read(admin, brokers, timeoutMs, controllerTimeoutMs));
 
-            bootstrapNanos = System.nanoTime();
-            trustsSilence = settings.injectsFaults || LabCluster.isAt(clients.addresses());
-
-            Optional<RoundTrip> measured = clients.findRoundTrip();
-            roundTrip = measured.orElse(roundTrip);
-            lastResponseMs = roundTrip.ms();
-            return measured.isPresent() || !settings.waitsForCluster;
-        }
-
-        private Metadata requestMetadata(int timeoutMs) throws Exception {
-            // Until the quorum has responded, only another broker can reveal that this one is isolated.
-            if (quorum.latest == null && rejection(quorum.error).isEmpty() && brokersTried < quorum.failures) {
-                brokersTried = quorum.failures;
-                metadata.closeClient();
-            }
-
-            // In KRaft, the epoch of the finalized features is the broker's offset in the metadata log.
-            Admin admin = metadata.client(() -> ConnectedAdmin.race(() -> newAdmin(), roundTrip));
-            long knownOffset = quorum.latest == null ? highestOffset : quorum.latest.highWatermark();
-            long askedNanos = System.nanoTime();
-            var features = admin.describeFeatures(new DescribeFeaturesOptions().timeoutMs(timeoutMs));
-            long offset =
-                    features.featureMetadata().get().finalizedFeaturesEpoch().orElse(-1L);
-            updateRoundTrip(millisSince(askedNanos));
-
-            // An isolated broker keeps serving its old metadata. The next client may find another broker.
-            if (metadata.latest != null && offset >= 0 && knownOffset - offset > MAX_LAG_RECORDS) {
-                throw new IllegalStateException("The broker isn't receiving metadata from the controller.");
-            }
-
-            List<Node> brokers = ClusterNodes.brokers(admin, timeoutMs);
-            boolean mayHaveController =
-                    quorum.failures == 0 || rejection(quorum.error).isPresent();
-            int controllerTimeoutMs = mayHaveController ? roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS) : 0;
-            int topicTimeoutMs = metadata.latest == null ? limitMs() : timeoutMs;
-            return new Metadata(
-                    brokers, topicReader.read(admin, brokers, topicTimeoutMs, controllerTimeoutMs), offset, askedNanos);
-        }
-
-        /** The network can slow down during a watch. One late response doesn't count, because a JVM can pause. */
-        private void updateRoundTrip(int responseMs) {
-            roundTrip = new RoundTrip(Math.min(lastResponseMs, responseMs));
-            lastResponseMs = responseMs;
-        }
-
-        private QuorumInfo requestQuorum(int timeoutMs) throws Exception {
-            // Every other retry goes to the controllers, because a broker waits 30 s for a paused controller.
-            String controllers = controllerAddresses;
-            boolean asksControllers = quorum.failures % 2 == 1 && !controllers.isEmpty();
-            Admin admin = quorum.client(() -> asksControllers
-                    ? new ConnectedAdmin(clients.adminAt("bootstrap.controllers", controllers, limitMs()))
-                    : ConnectedAdmin.race(this::newAdminForQuorum, roundTrip));
-
-            var options = new DescribeMetadataQuorumOptions()
-                    .timeoutMs(asksControllers ? roundTrip.forHandshakeMs(timeoutMs) : timeoutMs);
-            try {
-                QuorumInfo info =
-                        admin.describeMetadataQuorum(options).quorumInfo().get();
-                if (!Voters.isFollowed(info)) {
-                    throw new LeaderNotAvailableException("The quorum's leader has lost its majority.");
-                }
-                return info;
-            } catch (ExecutionException e) {
-                // A starting controller reports the same error as ZooKeeper's brokers, and its client never recovers.
-                if (e.getCause() instanceof UnsupportedVersionException && quorum.latest != null) {
-                    throw new NetworkException("The controller hasn't loaded its metadata yet.", e);
-                }
-                throw e;
-            }
-        }
-
-        private Void requestSizes(int timeoutMs) throws Exception {
-            try {
-                recoveries.measure(sizes.client(() -> ConnectedAdmin.race(this::newAdmin, roundTrip)), timeoutMs);
-            } catch (ExecutionException e) {
-                recoveries.forgetSizes(
-                        e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
-                throw e;
-            }
-            return null;
-        }
-
-        private Port probe(int id, int timeoutMs) throws IOException {
-            try {
-                if (Endpoint.isAnotherNode(endpoints.get(id), timeoutMs, clients.protocol())) {
-                    throw new IOException("A different Kafka node responded on this port.");
-                }
-            } catch (SSLException e) {
-                // A TLS alert is a sign of life too.
-            }
-            return Port.ANSWERS;
-        }
-
-        /** Starts the requests that aren't still running, and collects the responses that arrive by the deadline. */
-        void poll(long deadlineNanos) throws InterruptedException {
-            // After a timeout, a request gets more time if something else shows that its node is only slow.
-            int requestMs = roundTrip.forRequestMs(REQUEST_TIMEOUT_MS);
-            int probeMs = roundTrip.forRequestMs(PROBE_TIMEOUT_MS);
-            Set<Integer> running = quorum.failures == 0 || isAdvancing() ? runningNodes() : Set.of();
-            metadata.start(pool, requestMs, limitMs());
-            if (metadata.latest != null || quorum.latest == null) {
-                boolean isOnlySlow = isAdvancing() && quorum.failures >= MIN_QUORUM_ATTEMPTS;
-                quorum.start(pool, requestMs, isOnlySlow ? limitMs() : requestMs);
-            }
-            ports.forEach((id, port) ->
-                    port.start(pool, probeMs, running.contains(id) && port.failures > 1 ? limitMs() : probeMs));
-
-            List<Poll<?>> polls = new ArrayList<>(List.of(metadata, quorum));
-            polls.addAll(ports.values());
-            for (Poll<?> poll : polls) {
-                poll.collect(deadlineNanos);
-            }
+            observer.poll(wait.toMillis());
+            Optional<Throwable> error = topics.collect(deadlineNanos);
             sizes.collect(System.nanoTime());
+            state = observer.judge();
 
-            for (Poll<?> poll : List.of(metadata, quorum)) {
-                boolean isTolerated = poll.error instanceof RetriableException
-                        || rejection(poll.error).isPresent();
-                boolean isPermanent = poll.error instanceof Exit || poll.error instanceof KafkaException;
-                if (poll.latest == null && isPermanent && !isTolerated) {
-                    throw (RuntimeException) poll.error;
-                }
+            boolean isPermanent = error.filter(e -> e instanceof RuntimeException && !(e instanceof RetriableException))
+                    .isPresent();
+            if (topics.latest == null && isPermanent) {
+                throw (RuntimeException) error.get();
             }
-            if (metadata.latest != null) {
-                follow(metadata.latest);
-            }
-        }
-
-        private void follow(Metadata latest) {
-            if (latest.offset > highestOffset) {
-                highestOffset = latest.offset;
-                progressNanos = lastAdvanceNanos;
-                lastAdvanceNanos = System.nanoTime();
-            } else if (latest.askedNanos - lastAdvanceNanos > MIN_STALL_NANOS
-                    && latest.askedNanos - stallSeenNanos > 0) {
-                stallSeenNanos = latest.askedNanos;
-            }
-
-            // A broker can return with a new address.
-            Set<Integer> ids = new TreeSet<>(voters().keySet());
-            ids.addAll(ClusterNodes.ids(latest.brokers));
-            voters().forEach(endpoints::putIfAbsent);
-            latest.brokers.forEach(broker -> endpoints.put(broker.id(), broker));
-            ports.keySet().retainAll(ids);
-            ids.forEach(id -> ports.putIfAbsent(id, new Poll<>(timeoutMs -> probe(id, timeoutMs))));
-
-            String responding = respondingAddresses(latest.brokers);
-            brokerAddresses = responding.isEmpty() ? brokerAddresses : responding;
-            controllerAddresses = respondingAddresses(voters().values());
-            areAllBrokersDown = latest.brokers.stream().allMatch(broker -> hasFailed(broker.id()));
-
-            // If most nodes are down, there may be no broker left to show the stall.
-            boolean isOverdue = (metadata.running != null || metadata.failures > 0)
-                    && millisSince(metadata.sinceNanos) > roundTrip.forHandshakeMs(REQUEST_TIMEOUT_MS);
-            if (isOverdue && isMajorityDown() && !isCutOff()) {
-                stallSeenNanos = System.nanoTime();
-            }
-        }
-
-        boolean hasUntriedPorts() {
-            return ports.values().stream().anyMatch(Poll::isUntried);
         }
 
         /** Returns true once every port has been tried, and it is known whether there is an active controller. */
         boolean isComplete() {
-            if (ports.isEmpty() || hasUntriedPorts()) {
-                return false;
-            }
-            return switch (judgeQuorum().status) {
-                case NO_LEADER, UNKNOWN -> quorum.latest != null;
-                case NOT_SHOWN -> quorum.latest != null || quorum.failures >= MIN_QUORUM_ATTEMPTS;
-                default -> true;
-            };
+            boolean isQuorumKnown = state.isConclusive()
+                    || state.sample().isPresent()
+                    || (state.status() == QuorumStatus.NOT_SHOWN && state.unansweredMs() > DETOUR_MS);
+            return topics.latest != null && state.hasTriedAllPorts() && isQuorumKnown;
         }
 
         Snapshot snapshot() {
-            Metadata latest = metadata.latest;
-            if (latest == null) {
-                String problem = "no metadata was received from " + clients.usableAddresses(Endpoint.SILENT)
-                        + " within --timeout";
-                throw Failures.unreachable(clients.clusterName(), problem);
+            if (topics.latest == null) {
+                throw Failures.unreachable(clients.clusterName(), "no metadata was received within --timeout");
             }
 
-            Quorum state = judgeQuorum();
-            Set<Integer> dedicated = voters().keySet();
-            dedicated.removeAll(ClusterNodes.ids(latest.brokers));
+            Set<Integer> dedicated = new TreeSet<>(state.ports().keySet());
+            dedicated.removeAll(ClusterNodes.ids(state.brokers()));
             Map<Integer, Port> nodes = new TreeMap<>();
-            ports.forEach((id, poll) -> {
-                // Clients often can't reach a controller's port, which is harmless while it follows the leader.
-                boolean isOutOfReach = dedicated.contains(id) && poll.latest == null;
-                boolean isHarmless = isOutOfReach
-                        && !state.isLeaderless()
-                        && Voters.followers(quorum.latest).contains(id);
-                if (!isHarmless) {
-                    nodes.put(id, portOf(id));
-                }
-            });
+            state.ports().forEach((id, port) -> nodes.put(id, Port.of(port)));
+            nodes.keySet().removeAll(state.hiddenControllers());
 
             // The list of brokers omits those without this listener and, before Kafka 4.0, the fenced ones.
             Set<Integer> unfenced = new TreeSet<>();
-            latest.brokers.stream().filter(broker -> !broker.isFenced()).forEach(broker -> unfenced.add(broker.id()));
-            for (PartitionReplicas partition : latest.topics.partitions) {
+            state.brokers().stream().filter(broker -> !broker.isFenced()).forEach(broker -> unfenced.add(broker.id()));
+            for (PartitionReplicas partition : topics.latest.partitions) {
                 partition.replicas().forEach(dedicated::remove);
                 if (partition.isr().size() > 1) {
                     unfenced.addAll(partition.isr());
                 }
             }
 
-            Set<Integer> serving = new TreeSet<>(unfenced);
-            serving.removeIf(id -> nodes.get(id) != Port.ANSWERS || state.status == Status.LOST);
-            trackRecoveries(latest.topics.partitions, serving);
-
-            Set<Integer> running = state.isLeaderless() ? Set.of() : runningNodes();
+            trackRecoveries();
             String time = Output.timestamp(Instant.now());
             return new Snapshot(
-                    time, state, List.copyOf(unfenced), nodes, dedicated, running, latest.topics, recoveries.current());
+                    time,
+                    quorum(),
+                    List.copyOf(unfenced),
+                    nodes,
+                    dedicated,
+                    state.running(),
+                    topics.latest,
+                    recoveries.current());
         }
 
-        private void trackRecoveries(List<PartitionReplicas> partitions, Set<Integer> serving) {
-            recoveries.follow(partitions, serving);
-            if (sizes.running != null) {
-                return;
+        private Quorum quorum() {
+            if (state.isConclusive() && state.status() != QuorumStatus.LOST) {
+                unansweredSince = null;
+            } else if (unansweredSince == null) {
+                unansweredSince = Instant.now().minusMillis(state.unansweredMs());
             }
+            return state.activeQuorum()
+                    .map(active -> Quorum.ledBy(active.leader(), active.epoch()))
+                    .orElse(new Quorum(
+                            state.status(),
+                            -1,
+                            -1,
+                            unansweredSince,
+                            state.sample().isEmpty()));
+        }
 
+        private void trackRecoveries() {
+            List<Node> serving = state.status() == QuorumStatus.LOST ? List.of() : state.usableBrokers();
+            recoveries.follow(topics.latest.partitions, Set.copyOf(ClusterNodes.ids(serving)));
             if (recoveries.isDue()) {
-                sizes.start(pool, roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS), limitMs());
+                sizes.start(state, this::requestSizes);
             } else if (recoveries.current().isEmpty()) {
-                sizes.closeClient();
+                sizes.reset();
             }
         }
 
-        /** One failed request doesn't depose a leader, unless the leader's port has stopped responding too. */
-        private Quorum judgeQuorum() {
-            QuorumInfo known = quorum.latest;
-            boolean isLeaderDown = false;
-            if (known != null) {
-                Poll<Port> port = ports.get(known.leaderId());
-                isLeaderDown = port != null && port.latest != null && portOf(known.leaderId()) != Port.ANSWERS;
-                boolean hasJustResponded = quorum.failures == 0 && quorum.running == null;
-                if (hasJustResponded || quorum.failures < 2 && !isLeaderDown) {
-                    return Quorum.ledBy(known.leaderId(), known.leaderEpoch());
-                }
+        private Void requestSizes(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                recoveries.measure(admin, timeoutMs);
+                return null;
+            } catch (ExecutionException e) {
+                recoveries.forgetSizes(
+                        e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
+                throw e;
             }
-
-            if (isCutOff()) {
-                return new Quorum(Status.UNKNOWN, -1, -1, quorum.since, known == null);
-            }
-
-            // A request that only times out may have been slow, so a missing leader takes further evidence.
-            boolean lacksLeader = isLeaderDown
-                    || isMajorityDown()
-                    || isStalled()
-                    || quorum.error instanceof LeaderNotAvailableException;
-            Status withoutProgress = lacksLeader ? Status.NO_LEADER : Status.UNKNOWN;
-            Status status = rejection(quorum.error).orElse(isAdvancing() ? Status.NOT_SHOWN : withoutProgress);
-            if (status != Status.ZOOKEEPER && isFrozen()) {
-                status = Status.LOST;
-            }
-            return new Quorum(status, -1, -1, quorum.since, known == null);
-        }
-
-        /** Metadata that advances proves that there is a controller, even if the request doesn't reach it. */
-        private boolean isAdvancing() {
-            return progressNanos - quorum.sinceNanos > PROPAGATION_NANOS;
-        }
-
-        private boolean isStalled() {
-            return quorum.failures > 0 && stallSeenNanos - progressNanos > 0;
-        }
-
-        private boolean isFrozen() {
-            long responding =
-                    voterIds().stream().filter(id -> portOf(id) == Port.ANSWERS).count();
-            long limitMs = responding * 2 <= voterIds().size() ? 2 * REQUEST_TIMEOUT_MS : MAX_ELECTION_MS;
-
-            long stallNanos = Math.min(stallSeenNanos - progressNanos, stallSeenNanos - quorum.sinceNanos);
-            return quorum.failures > 0 && TimeUnit.NANOSECONDS.toMillis(stallNanos) > limitMs;
-        }
-
-        /** A controller's port that has never responded may be behind a firewall. */
-        private boolean isMajorityDown() {
-            List<Integer> brokers = ClusterNodes.ids(metadata.latest.brokers);
-            long down = voterIds().stream()
-                    .filter(id -> hasFailed(id) && (brokers.contains(id) || ports.get(id).latest != null))
-                    .count();
-            return down * 2 >= voterIds().size() || areAllBrokersDown && controllerAddresses.isEmpty();
-        }
-
-        private boolean hasFailed(int id) {
-            return !ports.get(id).isUntried() && portOf(id) != Port.ANSWERS;
-        }
-
-        private Set<Integer> voterIds() {
-            return voters().isEmpty() ? ports.keySet() : voters().keySet();
-        }
-
-        /** If the quorum doesn't say who is running, a broker counts as alive until it is fenced. */
-        private Set<Integer> runningNodes() {
-            if (quorum.latest != null && quorum.failures == 0) {
-                return Voters.runningNodes(quorum.latest);
-            }
-            List<Node> brokers = metadata.latest == null ? List.of() : metadata.latest.brokers;
-            return brokers.stream()
-                    .filter(broker -> !broker.isFenced())
-                    .map(Node::id)
-                    .collect(toSet());
-        }
-
-        /** If nothing arrives from a remote cluster, the likeliest cause is this client's own network. */
-        private boolean isCutOff() {
-            boolean isAnySilent = ports.values().stream()
-                    .anyMatch(port ->
-                            port.latest != null && port.error != null && !(port.error instanceof ConnectException));
-            return !trustsSilence && isAnySilent && ports.values().stream().allMatch(port -> port.failures > 0);
-        }
-
-        /** Recognizes the errors with which a working cluster declines to describe its quorum. */
-        private static Optional<Status> rejection(Throwable error) {
-            if (error instanceof UnsupportedVersionException) {
-                return Optional.of(Status.ZOOKEEPER);
-            }
-            return error instanceof ClusterAuthorizationException ? Optional.of(Status.DENIED) : Optional.empty();
-        }
-
-        /** A listener that isn't Kafka counts as a closed port, and one slow response doesn't count as silence. */
-        private Port portOf(int id) {
-            Poll<Port> poll = ports.get(id);
-            if (poll.error instanceof ConnectException || poll.error instanceof ProtocolException) {
-                return Port.REFUSES;
-            }
-            return poll.failures > 1 || poll.latest == null ? Port.SILENT : poll.latest;
-        }
-
-        private String respondingAddresses(Collection<Node> nodes) {
-            var responding = nodes.stream().filter(node -> portOf(node.id()) == Port.ANSWERS);
-            return responding.map(Endpoint::address).collect(joining(","));
-        }
-
-        private Map<Integer, Node> voters() {
-            return quorum.latest == null ? new TreeMap<>() : Voters.endpoints(quorum.latest);
-        }
-
-        private int limitMs() {
-            return Math.max(REQUEST_TIMEOUT_MS, clients.timeoutMs());
-        }
-
-        private Admin newAdmin() {
-            // The only bootstrap server that responded may have died before it named the other brokers.
-            if (metadata.latest == null
-                    && millisSince(bootstrapNanos) > roundTrip.forHandshakeMs(SLOW_REQUEST_TIMEOUT_MS)) {
-                brokerAddresses = clients.usableAddresses(Endpoint.SILENT, Endpoint.CLOSED);
-                bootstrapNanos = System.nanoTime();
-            }
-            return clients.adminAt("bootstrap.servers", brokerAddresses, limitMs());
-        }
-
-        /** Waiting for a broker would keep the next attempt from asking the controllers. */
-        private Admin newAdminForQuorum() {
-            if (areAllBrokersDown) {
-                throw new NetworkException("No broker responds.");
-            }
-            return newAdmin();
         }
 
         @Override
         public void close() {
-            pool.shutdownNow();
-            List.of(metadata, quorum, sizes).forEach(Poll::end);
+            observer.close();
+            topics.close();
+            sizes.close();
         }
     }
 
-    /** A repeated request. Each has its own client, because a paused controller blocks a whole connection. */
-    private static final class Poll<T> {
+    /** A repeated request on its own thread. Its admin client is replaced whenever a broker stops being usable. */
+    private static final class AdminPoll<T> implements AutoCloseable {
+        /** While a broker is silent, the client may turn to it, so an attempt is short. Each failure extends it. */
+        private static final int CAUTIOUS_TIMEOUT_MS = 2_000;
+
         private interface Request<T> {
-            T send(int timeoutMs) throws Exception;
+            T send(Admin admin, int timeoutMs) throws Exception;
         }
 
-        private final Request<T> request;
+        private final Clients clients;
+        private final Contact contact;
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("admin-poll"));
+        private List<Node> usable = List.of();
+        private Node broker;
+        private Admin admin;
         private Future<T> running;
-        private ConnectedAdmin client;
-        private boolean hasEnded;
-        private int timeoutMs;
-        private volatile int durationMs;
-        private volatile T latest;
+        private int failures;
+        private T latest;
 
-        // These describe the attempts after the latest response, and when the first of them began.
-        private volatile int failures;
-        private volatile Throwable error;
-        private Instant since;
-        private long sinceNanos;
-
-        Poll(Request<T> request) {
-            this.request = request;
+        AdminPoll(Clients clients, Contact contact) {
+            this.clients = clients;
+            this.contact = contact;
         }
 
-        /** Each timeout doubles the time for the next attempt. That time shrinks when the responses are fast again. */
-        void start(ExecutorService pool, int usualTimeoutMs, int maxRetryTimeoutMs) {
-            if (running != null) {
+        void start(ClusterState state, Request<T> request) {
+            // The first request doesn't wait for the observer.
+            List<Node> candidates =
+                    latest == null && state.usableBrokers().isEmpty() ? List.of(contact.node()) : state.usableBrokers();
+            if (usable.stream()
+                    .anyMatch(node -> !candidates.contains(node) && state.portOf(node.id()) != PortState.UNKNOWN)) {
+                reset();
+            }
+            if (running != null || candidates.isEmpty()) {
                 return;
             }
 
-            if (failures == 0) {
-                since = Instant.now();
-                sinceNanos = System.nanoTime();
+            if (admin == null) {
+                broker = candidates.get(failures % candidates.size());
+                admin = ConnectedAdmin.create(clients, broker);
             }
-            long neededMs = failures == 0
-                    ? Math.min(2L * durationMs, timeoutMs)
-                    : Math.min(2L * Math.min(durationMs, timeoutMs), maxRetryTimeoutMs);
-            timeoutMs = (int) Math.max(usualTimeoutMs, neededMs);
+            usable = Stream.concat(Stream.of(broker), candidates.stream()).toList();
 
-            running = pool.submit(() -> {
-                long startNanos = System.nanoTime();
-                try {
-                    return request.send(timeoutMs);
-                } finally {
-                    durationMs = millisSince(startNanos);
-                }
+            long cautiousMs = (failures + 1L) * contact.extend(CAUTIOUS_TIMEOUT_MS);
+            int timeoutMs = (int)
+                    (state.ports().containsValue(PortState.SILENT)
+                            ? cautiousMs
+                            : Math.max(cautiousMs, clients.timeoutMs()));
+            Admin client = admin;
+            Node target = broker;
+            running = thread.submit(() -> {
+                ConnectedAdmin.turnTo(client, target, timeoutMs);
+                return request.send(client, timeoutMs);
             });
         }
 
-        void collect(long deadlineNanos) throws InterruptedException {
-            if (running == null) {
-                return;
-            }
-
+        /** Returns the error if the request has failed. A denial doesn't cost the connection. */
+        Optional<Throwable> collect(long deadlineNanos) throws InterruptedException {
             try {
-                latest = running.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-
-                failures = 0;
-                error = null;
-            } catch (ExecutionException e) {
-                error = e.getCause() instanceof ExecutionException inner ? inner.getCause() : e.getCause();
-                countFailure();
+                if (running != null) {
+                    latest = running.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    running = null;
+                    failures = 0;
+                }
+                return Optional.empty();
             } catch (java.util.concurrent.TimeoutException stillRunning) {
-                return;
+                return Optional.empty();
+            } catch (ExecutionException e) {
+                Throwable error = e.getCause() instanceof ExecutionException inner ? inner.getCause() : e.getCause();
+                running = null;
+                if (!(error instanceof AuthorizationException || error instanceof Exit)) {
+                    failures++;
+                    reset();
+                }
+                return Optional.of(error);
+            }
+        }
+
+        void reset() {
+            if (running != null) {
+                running.cancel(true);
+            }
+            if (admin != null) {
+                admin.close(Duration.ZERO);
             }
             running = null;
+            admin = null;
+            usable = List.of();
         }
 
-        /** A client keeps waiting for a paused node, so it is replaced unless the cluster has declined the request. */
-        private synchronized void countFailure() {
-            failures++;
-            if (Poller.rejection(error).isEmpty()) {
-                closeClient();
-            }
-        }
-
-        boolean isUntried() {
-            return latest == null && failures == 0;
-        }
-
-        Admin client(Callable<ConnectedAdmin> connector) throws Exception {
-            ConnectedAdmin current = client == null ? connector.call() : client;
-            synchronized (this) {
-                client = current;
-                if (hasEnded) {
-                    closeClient();
-                }
-            }
-            return current.admin();
-        }
-
-        synchronized void closeClient() {
-            if (client != null) {
-                client.close();
-                client = null;
-            }
-        }
-
-        synchronized void end() {
-            hasEnded = true;
-            closeClient();
+        @Override
+        public void close() {
+            reset();
+            thread.shutdownNow();
         }
     }
 
@@ -1041,8 +743,13 @@ public class WatchIsr implements Callable<Integer> {
         /** The first snapshot and a confirmation don't wait for a long interval. */
         private static final Duration PROMPT_INTERVAL = Duration.ofMillis(100);
 
+        private static final int RECONNECT_INTERVAL_MS = 250;
+
         /** With a longer interval, a wait could miss a state that passes. */
         private static final Duration MAX_WAIT_INTERVAL = Duration.ofSeconds(1);
+
+        /** By this time, a node without a response counts as silent. */
+        private static final Duration MAX_RESPONSE_WAIT = Duration.ofSeconds(3);
 
         /** A condition that holds at the deadline gets at least this long for its confirmation. */
         private static final Duration MIN_CONFIRMATION_GRACE = Duration.ofSeconds(5);
@@ -1145,22 +852,24 @@ public class WatchIsr implements Callable<Integer> {
         /** After the deadline, a snapshot is used even if the state of the quorum is unknown. */
         private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
-            try (Poller poller = new Poller(connection, settings)) {
+            try (Poller poller = connect(deadlineNanos)) {
                 poller.topicReader.skipsHealthyTopics = isSingleLook;
-                while (!poller.findCluster() && System.nanoTime() - deadlineNanos < 0) {
-                    Thread.sleep(PROMPT_INTERVAL.toMillis());
-                }
+
+                // A slow handshake must not use up the time for the first snapshot.
+                long incompleteNanos =
+                        deadlineNanos + TimeUnit.MILLISECONDS.toNanos(2L * poller.observer.contact.extend(0));
 
                 Next next = Next.CONFIRM;
                 while (true) {
                     long startNanos = System.nanoTime();
-                    poller.poll(startNanos + intervalBefore(next).toNanos());
+                    poller.poll(Collections.min(List.of(intervalBefore(next), MAX_RESPONSE_WAIT)));
 
                     boolean isComplete = poller.isComplete();
-                    if (isComplete || System.nanoTime() - deadlineNanos > 0 && !poller.hasUntriedPorts()) {
+                    if (isComplete || System.nanoTime() - incompleteNanos > 0 && poller.state.hasTriedAllPorts()) {
                         confirmationGrace = MIN_CONFIRMATION_GRACE
                                 .plusMillis(2L * poller.topicReader.describeMs)
-                                .plusMillis(poller.roundTrip.forHandshakeMs(0));
+                                .plusMillis(poller.observer.contact.extend(0));
+                        poller.state.activeQuorum().ifPresent(listener::onQuorum);
                         Snapshot now = poller.snapshot();
                         report(now, listener);
                         next = decision.apply(now, isComplete);
@@ -1172,6 +881,21 @@ public class WatchIsr implements Callable<Integer> {
                         }
                     }
                     TimeUnit.NANOSECONDS.sleep(startNanos + intervalBefore(next).toNanos() - System.nanoTime());
+                }
+            }
+        }
+
+        /** The cluster that is awaited may not have opened its ports yet. */
+        private Poller connect(long deadlineNanos) throws InterruptedException {
+            while (true) {
+                try {
+                    return new Poller(connection.get(), settings);
+                } catch (Contact.Unreachable e) {
+                    boolean mayStart = settings.waitsForCluster && e.problems.contains(Endpoint.CLOSED);
+                    if (!mayStart || System.nanoTime() - deadlineNanos > 0) {
+                        throw e;
+                    }
+                    Thread.sleep(RECONNECT_INTERVAL_MS);
                 }
             }
         }
@@ -1193,28 +917,20 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
         public boolean mayHideTopics(Snapshot now) throws ExecutionException, InterruptedException {
-            if (now.total().partitions > 0) {
-                return mayHaveAuthorizer(now);
-            }
-
-            try (Admin admin = connection.get().admin(Map.of())) {
-                return ClusterNodes.topicsOnDisk(admin, now.brokers).stream()
+            Clients clients = connection.get();
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
+                if (now.total().partitions > 0) {
+                    var config = ClusterNodes.settings(
+                            client.admin(), client.contact().node().id(), clients.timeoutMs());
+                    return !"".equals(config.get("authorizer.class.name"));
+                }
+                return ClusterNodes.topicsOnDisk(client.admin(), now.brokers).stream()
                         .anyMatch(topic -> settings.includesInternal || !Topic.isInternal(topic));
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof AuthorizationException) {
                     return true;
                 }
                 throw e;
-            }
-        }
-
-        private boolean mayHaveAuthorizer(Snapshot now) throws InterruptedException {
-            Clients clients = connection.get();
-            RoundTrip roundTrip = clients.measureRoundTrip();
-            int timeoutMs = roundTrip.forHandshakeMs(Poller.REQUEST_TIMEOUT_MS);
-            try (Admin admin = clients.adminAt("bootstrap.servers", clients.addresses(), timeoutMs)) {
-                var config = ClusterNodes.settings(admin, now.brokers.get(0), timeoutMs);
-                return !"".equals(config.get("authorizer.class.name"));
             }
         }
     }
@@ -1319,7 +1035,7 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns false if the metadata is frozen, and therefore only the last known state. */
         public boolean alive() {
-            return quorum.status != Status.LOST;
+            return quorum.status != QuorumStatus.LOST;
         }
 
         public Stream<TopicPartitionInfo> partitions() {
@@ -1375,7 +1091,7 @@ public class WatchIsr implements Callable<Integer> {
         /** A broker that only this client can't reach still serves its replicas. */
         Set<Integer> downBrokers() {
             Set<Integer> down = allBrokers();
-            down.removeIf(id -> !isFenced(id) && (responds(id) || running.contains(id)));
+            down.removeIf(id -> stateOf(id) == BrokerState.SERVING || stateOf(id) == BrokerState.UNREACHABLE);
             return down;
         }
 
@@ -1388,13 +1104,21 @@ public class WatchIsr implements Callable<Integer> {
             return troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
         }
 
-        /** Silence alone doesn't prove that a broker is down, because the network may be at fault. */
         private NodeProblem problemOfBroker(int id) {
-            Port port = nodes.get(id);
-            if (port == Port.ANSWERS || port != Port.REFUSES && running.contains(id)) {
-                return NodeProblem.FENCED;
-            }
-            return port == Port.SILENT && !isFenced(id) ? NodeProblem.SILENT : NodeProblem.DOWN;
+            return switch (stateOf(id)) {
+                case FENCED, STARTING -> NodeProblem.FENCED;
+                case DEAD -> NodeProblem.DOWN;
+                default -> isFenced(id) ? NodeProblem.DOWN : NodeProblem.SILENT;
+            };
+        }
+
+        /** An unlisted broker has no address, so its registration has to be trusted. */
+        private BrokerState stateOf(int id) {
+            Port port = nodes.getOrDefault(id, isFenced(id) ? Port.REFUSES : Port.ANSWERS);
+            return BrokerState.of(
+                    isFenced(id),
+                    port.state,
+                    running.contains(id) ? BrokerState.Fetching.YES : BrokerState.Fetching.NO);
         }
 
         /** A broker that lacks the client's listener isn't probed, so its registration has to be trusted. */
@@ -1432,7 +1156,7 @@ public class WatchIsr implements Callable<Integer> {
             boolean areTopicsInSync = missingTopics().isEmpty()
                     && watched.partitions.stream()
                             .allMatch(partition -> partition.isOnline() && partition.hasFullIsr());
-            boolean hasController = !quorum.isLeaderless() && quorum.status != Status.UNKNOWN;
+            boolean hasController = !quorum.isLeaderless() && quorum.status != QuorumStatus.UNKNOWN;
             return areTopicsInSync && hasController && failedNodes().isEmpty();
         }
 
@@ -1482,27 +1206,14 @@ public class WatchIsr implements Callable<Integer> {
      * @param since when the quorum stopped responding, or null if it responds
      * @param mayBeEarlier whether it didn't respond from the start of the watch
      */
-    public record Quorum(Status status, int controller, long epoch, Instant since, boolean mayBeEarlier) {
+    public record Quorum(QuorumStatus status, int controller, long epoch, Instant since, boolean mayBeEarlier) {
         public static Quorum ledBy(int controller, long epoch) {
-            return new Quorum(Status.ACTIVE, controller, epoch, null, false);
+            return new Quorum(QuorumStatus.ACTIVE, controller, epoch, null, false);
         }
 
         public boolean isLeaderless() {
-            return status == Status.NO_LEADER || status == Status.LOST;
+            return status.isLeaderless();
         }
-    }
-
-    public enum Status {
-        ACTIVE,
-        /** An election may be in progress. */
-        NO_LEADER,
-        LOST,
-        /** There is an active controller, but requests don't reach it. */
-        NOT_SHOWN,
-        /** The quorum hasn't responded, but the connection may just be slow. */
-        UNKNOWN,
-        DENIED,
-        ZOOKEEPER
     }
 
     enum NodeProblem {
@@ -1511,10 +1222,24 @@ public class WatchIsr implements Callable<Integer> {
         SILENT
     }
 
+    /** The states of a port that the output distinguishes. */
     public enum Port {
-        ANSWERS,
-        REFUSES,
-        SILENT;
+        ANSWERS(PortState.RESPONDS),
+        REFUSES(PortState.CLOSED),
+        SILENT(PortState.SILENT);
+
+        private final PortState state;
+
+        Port(PortState state) {
+            this.state = state;
+        }
+
+        static Port of(PortState state) {
+            return Stream.of(values())
+                    .filter(port -> port.state == state)
+                    .findFirst()
+                    .orElse(SILENT);
+        }
 
         @Override
         public String toString() {
@@ -1574,7 +1299,7 @@ public class WatchIsr implements Callable<Integer> {
                 }
             });
 
-            boolean isKnown = now.quorum.status == Status.ACTIVE || now.quorum.isLeaderless();
+            boolean isKnown = now.quorum.status == QuorumStatus.ACTIVE || now.quorum.isLeaderless();
             if (isKnown && (now.controller() != before.controller() || now.quorum.epoch != before.quorum.epoch)) {
                 sink.emit("controller", new ControllerEvent(now.controller(), now.quorum.epoch));
             }
@@ -1590,7 +1315,7 @@ public class WatchIsr implements Callable<Integer> {
             now.countsByTopic().forEach((name, counts) -> {
                 topics.put(name, new TopicCounts(counts.inSync, counts.online, counts.partitions, counts.replicas));
             });
-            var needs = Map.of(Status.DENIED, "DESCRIBE on the cluster", Status.ZOOKEEPER, "KRaft");
+            var needs = Map.of(QuorumStatus.DENIED, "DESCRIBE on the cluster", QuorumStatus.UNSUPPORTED, "KRaft");
 
             ReplicaCounts total = now.total();
             Map<String, Object> event = new LinkedHashMap<>();
@@ -2168,7 +1893,7 @@ public class WatchIsr implements Callable<Integer> {
             case NOT_SHOWN -> "controller not shown";
             case UNKNOWN -> "controller unknown (no response yet)";
             case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
-            case ZOOKEEPER -> "no KRaft quorum (the cluster uses ZooKeeper)";
+            case UNSUPPORTED -> "no KRaft quorum (the cluster uses ZooKeeper)";
         };
     }
 
@@ -2227,7 +1952,7 @@ public class WatchIsr implements Callable<Integer> {
     private static Exit missed(String problem, Snapshot now) {
         ReplicaCounts total = now.total();
         StringJoiner reasons = new StringJoiner("; ").setEmptyValue(String.join("; ", describe(now)));
-        if (now.quorum.isLeaderless() || now.quorum.status == Status.UNKNOWN) {
+        if (now.quorum.isLeaderless() || now.quorum.status == QuorumStatus.UNKNOWN) {
             reasons.add(describeQuorum(now.quorum));
         }
         if (!now.missingTopics().isEmpty()) {
@@ -2283,30 +2008,7 @@ public class WatchIsr implements Callable<Integer> {
         return ids.isEmpty() ? "none" : ids.stream().map(String::valueOf).collect(joining(","));
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
-
-    public static final int OK = 0;
-    public static final int FAILED = 1;
-    public static final int USAGE = 2;
-    public static final int UNREACHABLE = 10;
-    public static final int MISSED = 15;
-    public static final int INTERRUPTED = 130;
-
-    /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements IntSupplier {
-        public final int code;
-
-        public Exit(int code, String message) {
-            super(message);
-            this.code = code;
-        }
-
-        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
-        @Override
-        public int getAsInt() {
-            return code;
-        }
-    }
+    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
 
     /**
      * A partition that isn't healthy.
@@ -2362,6 +2064,1041 @@ public class WatchIsr implements Callable<Integer> {
             fields.put("missing", missing);
             fields.put("minIsr", replicas.minIsr());
             return fields;
+        }
+    }
+
+    /** The state of a broker, from its registration, its port, and its fetches from the active controller. */
+    public enum BrokerState {
+        SERVING,
+        /** Only this client can't reach the broker, or it has been restarted within its session. */
+        UNREACHABLE,
+        /** The broker fetches metadata, but is fenced and doesn't respond yet. */
+        STARTING,
+        /** The broker responds to clients, although it is fenced. */
+        FENCED,
+        /** Silence doesn't prove that a broker is dead, because it may be paused, or the network may be at fault. */
+        SILENT,
+        DEAD;
+
+        /** Whether a node fetches the metadata log. Only an active controller can tell. */
+        public enum Fetching {
+            YES,
+            NO,
+            UNKNOWN
+        }
+
+        /** A dead broker is fenced only after its session has expired, and not at all without a quorum. */
+        public static BrokerState of(boolean isFenced, PortState port, Fetching fetching) {
+            if (port == PortState.RESPONDS) {
+                return isFenced ? FENCED : SERVING;
+            } else if (fetching == Fetching.YES) {
+                return isFenced ? STARTING : UNREACHABLE;
+            }
+            return !port.acceptsConnections() && (isFenced || fetching == Fetching.NO) ? DEAD : SILENT;
+        }
+    }
+
+    /**
+     * Judges the nodes and the quorum from timed observations. A missing response proves little, because the network
+     * may be slow. The best evidence is the metadata log, to which an active controller adds a record twice a second.
+     *
+     * <pre>
+     * ACTIVE       A leader that a majority follows has just described the quorum.
+     * NOT_SHOWN    The quorum doesn't respond, but the brokers' metadata advances, so there is a controller.
+     * NO_LEADER    The leader or most voters are down, or the metadata has stalled. An election may be running.
+     * LOST         The metadata has stalled for longer than any election, or for 3 s while most voters are down.
+     * DENIED       The principal may not describe the quorum. This says nothing about its state.
+     * UNSUPPORTED  The server doesn't know the request. This says nothing about its state either.
+     * UNKNOWN      None of this evidence has arrived.
+     * </pre>
+     *
+     * <p>A node is <em>silent</em> if a request has waited much longer than its previous one. It is <em>down</em> if
+     * its port is closed, or is silent while another node responds. A port that this client could never reach doesn't
+     * count if a firewall may be the reason.
+     *
+     * @param trustsSilence true if the nodes are local or may be paused, so that this client's network isn't the
+     *     suspect
+     */
+    public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence) {
+        private static final long FIRST_RESPONSE_MS = 1_000;
+        private static final long NEXT_RESPONSE_MS = 1_900;
+        private static final long QUORUM_RESPONSE_MS = 3_000;
+
+        /** A node that fetches metadata is alive, so its first handshake is worth a longer wait. */
+        private static final long RUNNING_NODE_RESPONSE_MS = 5_000;
+
+        /** In addition to those times, a response may take this many times as long as an earlier one. */
+        private static final int SLOWDOWN_TOLERATED = 2;
+
+        /** For this long after a failure, earlier records and responses may still be arriving. */
+        private static final long PROPAGATION_MS = 1_000;
+
+        private static final long MIN_STALL_MS = 2_000;
+        private static final long STALL_WITHOUT_MAJORITY_MS = 3_000;
+        private static final long MAX_ELECTION_MS = 10_000;
+
+        public ClusterState judge() {
+            Map<Integer, PortState> ports = new TreeMap<>();
+            seen.brokers.forEach(broker -> ports.put(broker.id(), portOf(broker.id())));
+            seen.voters.values().stream()
+                    .filter(voter -> !voter.isEmpty())
+                    .forEach(voter -> ports.put(voter.id(), portOf(voter.id())));
+
+            QuorumStatus status = status();
+            List<Node> usable = respondingBrokers().stream()
+                    .filter(broker -> !broker.isFenced() && !seen.historyOf(broker.id()).isOutdated)
+                    .toList();
+            return new ClusterState(
+                    status,
+                    unansweredMs(),
+                    seen.sample,
+                    seen.brokers,
+                    List.copyOf(seen.voters.values()),
+                    ports,
+                    hiddenControllers(status),
+                    runningNodes(status),
+                    usable);
+        }
+
+        private QuorumStatus status() {
+            boolean isReplyCurrent = unansweredMs()
+                    <= QUORUM_RESPONSE_MS + SLOWDOWN_TOLERATED * Math.min(seen.quorumResponseTimeMs, MAX_ELECTION_MS);
+            if (isReplyCurrent && seen.reply == Observations.Reply.LEADER && !hasLeaderFailed()) {
+                return QuorumStatus.ACTIVE;
+            } else if (isReplyCurrent && seen.reply == Observations.Reply.DENIED) {
+                return QuorumStatus.DENIED;
+            } else if (seen.reply == Observations.Reply.UNSUPPORTED) {
+                return QuorumStatus.UNSUPPORTED;
+            }
+
+            OptionalLong stallMs = stallMs();
+            boolean hasAdvanced = seen.advanceFromMs > nowMs - unansweredMs() + PROPAGATION_MS;
+            if (hasAdvanced && stallMs.isPresent() && stallMs.getAsLong() <= MIN_STALL_MS) {
+                return QuorumStatus.NOT_SHOWN;
+            }
+
+            // If no broker can show the stall, it has lasted as long as other evidence rules out a leader.
+            boolean isLeaderRuledOut = isMajorityDown(seen.voters.keySet())
+                    || (seen.reply == Observations.Reply.NO_LEADER && nowMs - seen.replyMs < QUORUM_RESPONSE_MS);
+            long frozenMs = Math.min(unansweredMs(), stallMs.orElse(isLeaderRuledOut ? Long.MAX_VALUE : 0));
+            var likelyVoters = seen.voters.isEmpty() ? ClusterNodes.ids(seen.brokers) : seen.voters.keySet();
+            if (frozenMs > (isMajorityDown(likelyVoters) ? STALL_WITHOUT_MAJORITY_MS : MAX_ELECTION_MS)) {
+                return QuorumStatus.LOST;
+            }
+
+            boolean isElecting = hasLeaderFailed() && unansweredMs() < MAX_ELECTION_MS;
+            return isLeaderRuledOut || isElecting || frozenMs > MIN_STALL_MS
+                    ? QuorumStatus.NO_LEADER
+                    : QuorumStatus.UNKNOWN;
+        }
+
+        private long unansweredMs() {
+            return nowMs - Math.min(nowMs, seen.quorumUnansweredSinceMs);
+        }
+
+        /** Only responses show a stall, and the slowest broker may be the one that has the news. */
+        private OptionalLong stallMs() {
+            return respondingBrokers().stream()
+                    .map(broker -> seen.historyOf(broker.id()))
+                    .filter(port -> port.offset >= 0)
+                    .mapToLong(port -> port.answeredRequestMs - seen.advanceToMs)
+                    .min();
+        }
+
+        /** A leader that has described the quorum after its port failed is only out of this client's reach. */
+        private boolean hasLeaderFailed() {
+            return seen.sample
+                    .map(QuorumSample::leader)
+                    .filter(id -> isDown(id) && seen.historyOf(id).unansweredSinceMs >= seen.sampleAskedMs)
+                    .filter(id -> seen.historyOf(id).wasReached && seen.quorumUnansweredSinceMs <= nowMs)
+                    .isPresent();
+        }
+
+        private boolean isMajorityDown(Collection<Integer> voters) {
+            return !voters.isEmpty() && voters.stream().filter(this::isDown).count() * 2 >= voters.size();
+        }
+
+        private boolean isDown(int id) {
+            PortState state = portOf(id);
+            Observations.PortHistory port = seen.historyOf(id);
+            boolean mayBeHidden = seen.seenFetching.contains(id) || (!isBroker(id) && state != PortState.CLOSED);
+            if (!state.hasFailed() || (mayBeHidden && !port.wasReached)) {
+                return false;
+            }
+
+            boolean hasAnotherResponded = seen.ports.entrySet().stream()
+                    .filter(other -> other.getValue().answeredRequestMs >= port.unansweredSinceMs + PROPAGATION_MS)
+                    .anyMatch(other -> portOf(other.getKey()) == PortState.RESPONDS);
+            return state == PortState.CLOSED || trustsSilence || hasAnotherResponded;
+        }
+
+        private PortState portOf(int id) {
+            Observations.PortHistory port = seen.historyOf(id);
+            if (port.pendingSinceMs < nowMs - patienceMs(id, port)) {
+                return PortState.SILENT;
+            } else if (port.latest == PortState.OPEN) {
+                // A dedicated controller's port is left alone while the leader hears from that controller.
+                return seen.sample
+                                .filter(quorum -> quorum.followers().contains(id))
+                                .isPresent()
+                        ? PortState.RESPONDS
+                        : PortState.UNKNOWN;
+            }
+
+            // A controller needn't accept the credentials for the brokers, and only a running one can reject them.
+            return port.latest == PortState.REJECTS && !isBroker(id) ? PortState.RESPONDS : port.latest;
+        }
+
+        private long patienceMs(int id, Observations.PortHistory port) {
+            if (port.latest == PortState.RESPONDS) {
+                return NEXT_RESPONSE_MS + SLOWDOWN_TOLERATED * port.responseTimeMs;
+            }
+
+            boolean isRunning = isBroker(id)
+                    && seen.sample
+                            .filter(quorum -> quorum.runningNodes().contains(id))
+                            .isPresent();
+            return (isRunning ? RUNNING_NODE_RESPONSE_MS : FIRST_RESPONSE_MS)
+                    + SLOWDOWN_TOLERATED * seen.fastestHandshakeMs;
+        }
+
+        /**
+         * If the quorum doesn't say who is running, a broker counts as alive until it is fenced. That needs a leader.
+         */
+        private Set<Integer> runningNodes(QuorumStatus status) {
+            if (status == QuorumStatus.ACTIVE) {
+                return seen.sample.orElseThrow().runningNodes();
+            }
+            return seen.brokers.stream()
+                    .filter(broker -> !status.isLeaderless() && !broker.isFenced())
+                    .map(Node::id)
+                    .collect(toSet());
+        }
+
+        private Set<Integer> hiddenControllers(QuorumStatus status) {
+            return seen.sample.stream()
+                    .flatMap(quorum -> quorum.followers().stream())
+                    .filter(id -> !status.isLeaderless() && !isBroker(id) && !seen.historyOf(id).wasReached)
+                    .collect(toSet());
+        }
+
+        private List<Node> respondingBrokers() {
+            return seen.brokers.stream()
+                    .filter(broker -> portOf(broker.id()) == PortState.RESPONDS)
+                    .toList();
+        }
+
+        private boolean isBroker(int id) {
+            return seen.brokers.stream().anyMatch(broker -> broker.id() == id);
+        }
+    }
+
+    /** Lists the brokers of a cluster, and reads their settings. */
+    public static final class ClusterNodes {
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
+        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
+                }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+            }
+        }
+
+        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
+        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
+            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
+            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+            try {
+                return response.all().get().get(resource).entries().stream()
+                        .filter(entry -> entry.value() != null)
+                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+            } catch (ExecutionException e) {
+                return Map.of();
+            }
+        }
+
+        /** Returns the topics that these brokers store, including those that the principal can't describe. */
+        public static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
+                throws ExecutionException, InterruptedException {
+            return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+                    .flatMap(logDirs -> logDirs.values().stream())
+                    .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
+                    .map(partition -> partition.topic())
+                    .collect(toCollection(TreeSet::new));
+        }
+
+        public static List<Integer> ids(Collection<Node> nodes) {
+            return nodes.stream().map(Node::id).toList();
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        }
+
+        /**
+         * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
+         * this setting isn't part of the client library.
+         */
+        public static List<Node> parseVoters(String setting) {
+            if (setting == null || !setting.contains("@")) {
+                return List.of();
+            }
+            return Stream.of(setting.split(",")).map(ClusterNodes::parseVoter).toList();
+        }
+
+        /** Parses an entry in the form ID@HOST:PORT. */
+        private static Node parseVoter(String entry) {
+            String[] idAndAddress = entry.strip().split("@", 2);
+            int id = Integer.parseInt(idAndAddress[0]);
+            return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
+        }
+    }
+
+    /**
+     * The judged state of the nodes and the quorum at one moment.
+     *
+     * @param unansweredMs how long the quorum has failed to name its leader
+     * @param sample the latest description of a working quorum. It is current only if the status is ACTIVE.
+     * @param voters the known voters at their controller ports. An unknown address is empty.
+     * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
+     * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
+     * @param running the nodes that count as alive, even if this client can't reach them
+     * @param usableBrokers the unfenced brokers that respond with current metadata
+     */
+    public record ClusterState(
+            QuorumStatus status,
+            long unansweredMs,
+            Optional<QuorumSample> sample,
+            List<Node> brokers,
+            List<Node> voters,
+            Map<Integer, PortState> ports,
+            Set<Integer> hiddenControllers,
+            Set<Integer> running,
+            List<Node> usableBrokers) {
+        public Optional<QuorumSample> activeQuorum() {
+            return sample.filter(any -> status == QuorumStatus.ACTIVE);
+        }
+
+        public PortState portOf(int id) {
+            return ports.getOrDefault(id, PortState.UNKNOWN);
+        }
+
+        public boolean hasTriedAllPorts() {
+            return !ports.containsValue(PortState.UNKNOWN);
+        }
+
+        /** Returns true if the quorum has replied or is lost. Otherwise, it is worth waiting for its leader. */
+        public boolean isConclusive() {
+            return switch (status) {
+                case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
+                case LOST -> hasTriedAllPorts();
+                case ACTIVE, DENIED, UNSUPPORTED -> true;
+            };
+        }
+
+        /** Returns the voters whose ports match. A combined node has its client port, as only that may be reachable. */
+        public List<Node> votersWhosePort(Predicate<PortState> condition) {
+            return voters.stream()
+                    .filter(voter -> condition.test(portOf(voter.id())))
+                    .map(voter -> brokers.stream()
+                            .filter(broker -> broker.id() == voter.id())
+                            .findAny()
+                            .orElse(voter))
+                    .toList();
+        }
+    }
+
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Map<String, String> settings) {
+            if (settings.isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+
+    /**
+     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
+     *
+     * @param inherited the topics that have no value of their own
+     * @param unreported the topics for which the broker omits the setting
+     * @param failures the topics whose settings couldn't be read
+     */
+    public record MinIsrs(
+            Map<String, Integer> byTopic,
+            Set<String> inherited,
+            Set<String> unreported,
+            Map<String, ExecutionException> failures) {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Reads the settings of all the topics with one request. */
+        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
+            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            var responses =
+                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (var response : responses.values().entrySet()) {
+                String topic = response.getKey().name();
+                try {
+                    found.addTopic(topic, response.getValue().get().get(NAME));
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        found.failures.put(topic, e);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void addTopic(String topic, ConfigEntry setting) {
+            OptionalInt value = valueIn(setting);
+            if (value.isEmpty()) {
+                unreported.add(topic);
+                return;
+            }
+
+            byTopic.put(topic, value.getAsInt());
+            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
+                inherited.add(topic);
+            }
+        }
+
+        /** Merges a later result for the topics that still exist. If a request has failed, the known value stays. */
+        public MinIsrs updatedWith(MinIsrs later, Set<String> topics) {
+            MinIsrs merged = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            for (String topic : topics) {
+                boolean isAbsent =
+                        !byTopic.containsKey(topic) && !failures.containsKey(topic) && !unreported.contains(topic);
+                MinIsrs source = isAbsent || later.byTopic.containsKey(topic) ? later : this;
+                merged.byTopic.compute(topic, (name, none) -> source.byTopic.get(name));
+                merged.failures.compute(topic, (name, none) -> source.failures.get(name));
+                if (source.inherited.contains(topic)) {
+                    merged.inherited.add(topic);
+                } else if (source.unreported.contains(topic)) {
+                    merged.unreported.add(topic);
+                }
+            }
+            return merged;
+        }
+
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
+        }
+
+        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
+        public boolean exceedsReplicasOf(PartitionReplicas partition) {
+            return configuredFor(partition) > partition.replicas().size();
+        }
+
+        /** Queries the brokers' version only if one of the partitions depends on it. */
+        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
+                throws InterruptedException {
+            for (PartitionReplicas partition : partitions) {
+                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
+                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
+                }
+            }
+            return MinIsrCap.UNKNOWN;
+        }
+
+        /** Returns the partition with its effective min ISR. */
+        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
+            return partition.withMinIsr(configuredFor(partition), cap);
+        }
+
+        private int configuredFor(PartitionReplicas partition) {
+            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
+        }
+
+        private static OptionalInt valueIn(ConfigEntry entry) {
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        }
+    }
+
+    /**
+     * One node's own view of its cluster, which it can give without a quorum.
+     *
+     * @param offset the node's position in the metadata log, or -1 if it reports none
+     * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     */
+    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+        /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
+        public boolean mayComeFrom(int id) {
+            return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
+        }
+    }
+
+    /** What a client has asked a cluster, what came back, and when. The times are in milliseconds, on any one clock. */
+    public static final class Observations {
+        /** The start of a wait that isn't in progress. */
+        static final long NOT_WAITING = Long.MAX_VALUE;
+
+        /** A broker that hears from the controller is never more than this many metadata records behind. */
+        private static final int MAX_LAG_RECORDS = 10;
+
+        /** A former leader's response may arrive late. After this long, a lower epoch means a new cluster. */
+        private static final long MAX_REORDERING_MS = 5_000;
+
+        /** The results of a request for the quorum. */
+        public enum Reply {
+            NONE,
+            LEADER,
+            NO_LEADER,
+            DENIED,
+            UNSUPPORTED
+        }
+
+        /** The requests to one node. A combined node is asked on its client port. */
+        static final class PortHistory {
+            PortState latest = PortState.UNKNOWN;
+            long pendingSinceMs = NOT_WAITING;
+
+            /** When the first request after the latest response was sent. */
+            long unansweredSinceMs = NOT_WAITING;
+
+            long answeredRequestMs = Long.MIN_VALUE;
+            long responseTimeMs;
+            boolean wasReached;
+            long offset = -1;
+            long expectedOffset;
+
+            boolean isOutdated;
+        }
+
+        final Map<Integer, PortHistory> ports = new TreeMap<>();
+        final Map<Integer, Node> voters = new TreeMap<>();
+
+        /** These nodes have fetched metadata since the observation began. */
+        final Set<Integer> seenFetching = new HashSet<>();
+
+        List<Node> brokers = List.of();
+        long fastestHandshakeMs;
+
+        // The metadata log last grew between these two times.
+        long advanceFromMs = Long.MIN_VALUE;
+        long advanceToMs;
+
+        Optional<QuorumSample> sample = Optional.empty();
+        long sampleAskedMs;
+        Reply reply = Reply.NONE;
+        long replyMs;
+        long quorumResponseTimeMs;
+        long quorumUnansweredSinceMs = NOT_WAITING;
+
+        private String clusterId;
+        private long firstLeaderTimeMs;
+
+        /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */
+        public Observations(NodeView first, long handshakeMs) {
+            clusterId = first.clusterId();
+            fastestHandshakeMs = handshakeMs;
+            if (first.isController()) {
+                addVoters(first.nodes());
+            } else {
+                brokers = first.nodes();
+            }
+        }
+
+        public void onNodeAsked(int id, long nowMs) {
+            PortHistory port = historyOf(id);
+            port.pendingSinceMs = nowMs;
+            port.unansweredSinceMs = Math.min(port.unansweredSinceMs, nowMs);
+            port.expectedOffset = Math.max(
+                    highestOffset(), sample.map(QuorumSample::highWatermark).orElse(-1L));
+        }
+
+        /** Records a request that has ended without a response. */
+        public void onNodeReacted(int id, PortState state) {
+            PortHistory port = historyOf(id);
+            port.latest = state;
+            port.pendingSinceMs = NOT_WAITING;
+            port.offset = -1;
+            if (!state.hasFailed()) {
+                port.wasReached = true;
+                port.unansweredSinceMs = NOT_WAITING;
+            }
+        }
+
+        public void onNodeResponded(int id, NodeView view, long nowMs) {
+            // Once every node has failed, a new cluster on the same ports takes the place of the old one.
+            boolean isOtherCluster = !view.isController() && !view.clusterId().equals(clusterId);
+            if (!view.mayComeFrom(id) || (isOtherCluster && !brokers.stream().allMatch(this::hasFailed))) {
+                onNodeReacted(id, PortState.SILENT);
+                return;
+            }
+
+            PortHistory port = historyOf(id);
+            if (!view.isController()) {
+                followMetadata(port, view, nowMs);
+            }
+
+            port.answeredRequestMs = port.pendingSinceMs;
+            port.responseTimeMs = nowMs - port.pendingSinceMs;
+            if (port.latest == PortState.UNKNOWN) {
+                fastestHandshakeMs = Math.min(fastestHandshakeMs, port.responseTimeMs);
+            }
+            onNodeReacted(id, PortState.RESPONDS);
+            port.offset = view.isController() ? -1 : view.offset();
+        }
+
+        /** An isolated broker keeps serving its old metadata, so only the most advanced view counts. */
+        private void followMetadata(PortHistory port, NodeView view, long nowMs) {
+            long highest = highestOffset();
+            port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
+            if (view.offset() >= highest && !view.nodes().isEmpty()) {
+                clusterId = view.clusterId();
+                brokers = view.nodes();
+            }
+            if (view.offset() > highest) {
+                advanceFromMs = Math.max(advanceFromMs, port.answeredRequestMs);
+                advanceToMs = nowMs;
+            }
+        }
+
+        public void onQuorumAsked(long nowMs) {
+            quorumUnansweredSinceMs = Math.min(quorumUnansweredSinceMs, nowMs);
+        }
+
+        public void onQuorumDescribed(QuorumSample described, long askedMs, long nowMs) {
+            boolean isOlder =
+                    sample.filter(known -> described.epoch() < known.epoch()).isPresent();
+            if (isOlder && askedMs - sampleAskedMs < MAX_REORDERING_MS) {
+                return;
+            }
+
+            voters.keySet().retainAll(described.voterIds());
+            described.voterIds().forEach(id -> voters.putIfAbsent(id, new Node(id, "", -1)));
+            described.endpoints().forEach(endpoint -> voters.replace(endpoint.id(), endpoint));
+            if (!described.isFollowed()) {
+                onQuorumReplied(Reply.NO_LEADER, askedMs, nowMs);
+                return;
+            }
+
+            if (sample.isEmpty()) {
+                firstLeaderTimeMs = described.timeMs();
+            }
+            seenFetching.addAll(described.fetchedSince(firstLeaderTimeMs + QuorumSample.HELD_FETCH_MS));
+            sample = Optional.of(described);
+            sampleAskedMs = askedMs;
+            onQuorumReplied(Reply.LEADER, askedMs, nowMs);
+        }
+
+        public void onQuorumReplied(Reply result, long askedMs, long nowMs) {
+            // A controller that is starting rejects the request as unsupported, just as ZooKeeper's brokers do.
+            boolean isRefuted = result == Reply.UNSUPPORTED || (result == Reply.NO_LEADER && askedMs <= sampleAskedMs);
+            if (sample.isPresent() && isRefuted) {
+                return;
+            }
+
+            reply = result;
+            replyMs = nowMs;
+            if (result == Reply.NO_LEADER) {
+                onQuorumAsked(askedMs);
+            } else {
+                quorumResponseTimeMs = nowMs - askedMs;
+                quorumUnansweredSinceMs = NOT_WAITING;
+            }
+        }
+
+        /** Adds the controllers that a configuration names. If the quorum has listed its voters, only those count. */
+        public void addVoters(List<Node> controllers) {
+            boolean areIdsKnown = !voters.isEmpty();
+            controllers.stream()
+                    .filter(node -> !areIdsKnown || voters.containsKey(node.id()))
+                    .forEach(node -> voters.put(node.id(), node));
+        }
+
+        public PortState latestReaction(int id) {
+            return historyOf(id).latest;
+        }
+
+        PortHistory historyOf(int id) {
+            return ports.computeIfAbsent(id, any -> new PortHistory());
+        }
+
+        private boolean hasFailed(Node node) {
+            return latestReaction(node.id()).hasFailed();
+        }
+
+        private long highestOffset() {
+            return brokers.stream()
+                    .mapToLong(node -> historyOf(node.id()).offset)
+                    .reduce(-1, Math::max);
+        }
+    }
+
+    /**
+     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
+     * from the rules in this record.
+     *
+     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+     * @param replicas the replicas in the order of their assignment
+     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
+     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     */
+    public record PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr,
+            List<Integer> adding) {
+        public static final int NO_LEADER_ID = -1;
+
+        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+        public static final int UNKNOWN_MIN_ISR = 0;
+
+        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
+        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
+            boolean isLeaderNamed =
+                    partition.leader() != null && !partition.leader().isEmpty();
+            List<Integer> isr = sortedIds(partition.isr());
+
+            return new PartitionReplicas(
+                    new TopicPartition(topic, partition.partition()),
+                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
+                    isr,
+                    ClusterNodes.ids(partition.replicas()),
+                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
+                    UNKNOWN_MIN_ISR,
+                    List.of());
+        }
+
+        private static List<Integer> sortedIds(List<Node> nodes) {
+            List<Integer> ids = new ArrayList<>();
+            if (nodes != null) {
+                nodes.forEach(node -> ids.add(node.id()));
+            }
+            ids.sort(null);
+            return List.copyOf(ids);
+        }
+
+        public String topic() {
+            return partition.topic();
+        }
+
+        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        }
+
+        public PartitionReplicas withAdding(List<Integer> addingReplicas) {
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
+        }
+
+        /** Like Kafka's own tools, this leaves out the replicas that a reassignment is adding. */
+        public int replicationFactor() {
+            return withoutAdding(replicas).size();
+        }
+
+        /** Returns how many of the replicas that {@link #replicationFactor} counts are in the ISR. */
+        public int inSyncCount() {
+            return withoutAdding(isr).size();
+        }
+
+        private List<Integer> withoutAdding(List<Integer> ids) {
+            return adding.isEmpty()
+                    ? ids
+                    : ids.stream().filter(id -> !adding.contains(id)).toList();
+        }
+
+        /** Returns false even if the ISR lacks only a replica that is being added. */
+        public boolean hasFullIsr() {
+            return isr.size() == replicas.size();
+        }
+
+        /**
+         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+         */
+        public boolean isOnline() {
+            return leader >= 0 || isr.size() > 1;
+        }
+
+        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+        public List<Integer> liveIsr(Set<Integer> downBrokers) {
+            return downBrokers.isEmpty()
+                    ? isr
+                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+        }
+
+        /**
+         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
+         */
+        public List<Integer> missing(Set<Integer> downBrokers) {
+            List<Integer> liveIsr = liveIsr(downBrokers);
+            return replicas.stream()
+                    .filter(id -> !liveIsr.contains(id))
+                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                    .sorted()
+                    .toList();
+        }
+
+        /**
+         * Returns the partition's state while the given brokers are down.
+         *
+         * @param canElectLeader whether an active controller is available to replace a dead leader
+         */
+        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!hasLeader(downBrokers, canElectLeader)) {
+                return PartitionState.NO_LEADER;
+            }
+
+            int liveCount = liveIsr(downBrokers).size();
+            if (liveCount < minIsr) {
+                return PartitionState.UNDER_MIN_ISR;
+            }
+            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
+                return PartitionState.HEALTHY;
+            }
+            if (liveCount == 1) {
+                return PartitionState.ONE_COPY_LEFT;
+            }
+            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        }
+
+        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+            if (!canElectLeader) {
+                return leader >= 0 && !downBrokers.contains(leader);
+            }
+            return isOnline() && !liveIsr(downBrokers).isEmpty();
+        }
+    }
+
+    /**
+     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
+     */
+    public enum PartitionState {
+        NO_LEADER,
+        UNDER_MIN_ISR,
+        ONE_COPY_LEFT,
+        AT_MIN_ISR,
+        UNDER_REPLICATED,
+        HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        /** Returns the name used in the table, such as "no leader". */
+        public String label() {
+            return toString().replace('-', ' ').replace("isr", "ISR");
+        }
+
+        /** Returns the name used in events, such as "no-leader". */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** How a node's port reacts to this client. */
+    public enum PortState {
+        UNKNOWN,
+        /** Kafka has responded. A connection or a TLS handshake isn't enough, because a proxy may provide those. */
+        RESPONDS,
+        /** The port accepts connections, and no request has been sent. */
+        OPEN,
+        /** The port accepts connections, but doesn't respond. The process may be paused or starting. */
+        SILENT,
+        /** The listener needs another protocol or other credentials, or the client rejects its certificate. */
+        REJECTS,
+        /** The port refuses connections, or a program other than Kafka has taken it. */
+        CLOSED,
+        /** The host neither accepts nor refuses connections, or its name is unknown. */
+        NO_ROUTE;
+
+        public boolean hasFailed() {
+            return this == SILENT || this == CLOSED || this == NO_ROUTE;
+        }
+
+        public boolean acceptsConnections() {
+            return this != UNKNOWN && this != CLOSED && this != NO_ROUTE;
+        }
+    }
+
+    /**
+     * The leader's view of the metadata quorum at one moment. All times are from that controller's clock.
+     *
+     * @param observers the nodes that fetch the log without a vote, which includes every other broker
+     * @param endpoints the voters at their controller ports, which Kafka reports since version 3.9
+     */
+    public record QuorumSample(
+            int leader,
+            long epoch,
+            long highWatermark,
+            List<Replica> voters,
+            List<Replica> observers,
+            List<Node> endpoints) {
+        public static final long NEVER = -1;
+
+        /**
+         * The leader holds a fetch for up to 500 ms, and then updates its time. So a dead node's time can still
+         * advance.
+         */
+        public static final long HELD_FETCH_MS = 750;
+
+        private static final long MAX_FOLLOWER_AGE_MS = 3_000;
+
+        /** A running node fetches the metadata log twice a second. */
+        private static final long MAX_RUNNING_AGE_MS = 1_500;
+
+        /** A node's copy of the metadata log. */
+        public record Replica(int id, Uuid directoryId, long logEndOffset, long lastFetchMs, long lastCaughtUpMs) {}
+
+        public static QuorumSample of(DescribeQuorumResponseData response) {
+            List<Node> endpoints = new ArrayList<>();
+            for (var node : response.nodes()) {
+                node.listeners().forEach(port -> endpoints.add(new Node(node.nodeId(), port.host(), port.port())));
+            }
+
+            Function<DescribeQuorumResponseData.ReplicaState, Replica> toReplica = state -> new Replica(
+                    state.replicaId(),
+                    state.replicaDirectoryId(),
+                    state.logEndOffset(),
+                    state.lastFetchTimestamp(),
+                    state.lastCaughtUpTimestamp());
+            var log = response.topics().get(0).partitions().get(0);
+            var voters = log.currentVoters().stream().map(toReplica).toList();
+            var observers = log.observers().stream().map(toReplica).toList();
+            return new QuorumSample(
+                    log.leaderId(), log.leaderEpoch(), log.highWatermark(), voters, observers, endpoints);
+        }
+
+        /** The last surviving node remains the leader for several seconds, so a leader's ID alone proves nothing. */
+        public boolean isFollowed() {
+            return leader >= 0 && followers().size() * 2 > voters.size();
+        }
+
+        public List<Integer> voterIds() {
+            return voters.stream().map(Replica::id).sorted().toList();
+        }
+
+        /** Returns the leader and the voters that have recently fetched from it. */
+        public Set<Integer> followers() {
+            return idsOf(voters.stream().filter(voter -> isRecent(voter.lastFetchMs)));
+        }
+
+        /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
+        public Set<Integer> runningNodes() {
+            return fetchedSince(timeMs() - MAX_RUNNING_AGE_MS);
+        }
+
+        public Set<Integer> fetchedSince(long timeMs) {
+            return idsOf(Stream.concat(voters.stream(), observers.stream()).filter(node -> node.lastFetchMs >= timeMs));
+        }
+
+        public boolean isRecent(long eventMs) {
+            return timeMs() - eventMs <= MAX_FOLLOWER_AGE_MS;
+        }
+
+        /** The leader reports its current time as its own last fetch, so this machine's clock doesn't matter. */
+        public long timeMs() {
+            return voters.stream().mapToLong(Replica::lastFetchMs).reduce(NEVER, Math::max);
+        }
+
+        private static Set<Integer> idsOf(Stream<Replica> replicas) {
+            return replicas.map(Replica::id).collect(toCollection(TreeSet::new));
+        }
+    }
+
+    /** The state of the metadata quorum. {@link ClusterJudge} describes the evidence for each. */
+    public enum QuorumStatus {
+        ACTIVE,
+        NOT_SHOWN,
+        NO_LEADER,
+        LOST,
+        DENIED,
+        UNSUPPORTED,
+        UNKNOWN;
+
+        public boolean isLeaderless() {
+            return this == NO_LEADER || this == LOST;
+        }
+    }
+
+    /** The reassignments in progress. In the metadata, a replica that is being added looks like one that has failed. */
+    public record Reassignments(Map<TopicPartition, PartitionReassignment> byPartition) {
+        /** This needs an active controller, and DESCRIBE on the cluster. */
+        public static Reassignments query(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+            var options = new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs);
+            return new Reassignments(
+                    admin.listPartitionReassignments(options).reassignments().get());
+        }
+
+        /** Returns the partition with the replicas that are being added. */
+        public PartitionReplicas applyTo(PartitionReplicas partition) {
+            PartitionReassignment reassignment = byPartition.get(partition.partition());
+            return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
+        }
+    }
+
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
+
+    public static final int OK = 0;
+    public static final int FAILED = 1;
+    public static final int USAGE = 2;
+    public static final int UNREACHABLE = 10;
+    public static final int MISSED = 15;
+    public static final int INTERRUPTED = 130;
+
+    /** An expected failure. Its message states the problem and the fix. */
+    public static class Exit extends RuntimeException implements IntSupplier {
+        public final int code;
+
+        public Exit(int code, String message) {
+            super(message);
+            this.code = code;
+        }
+
+        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
+        @Override
+        public int getAsInt() {
+            return code;
         }
     }
 
@@ -2427,14 +3164,11 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /**
-     * Creates the Kafka clients for one cluster.
+     * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
      */
     public record Clients(Properties properties, Duration timeout, String clusterName) {
-        private static final int PROBE_TIMEOUT_MS = 1_500;
-        private static final int MAX_ROUND_TRIP_MS = 5_000;
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -2447,17 +3181,6 @@ public class WatchIsr implements Callable<Integer> {
             return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
         }
 
-        /** Measures the round trip to the bootstrap servers. The result is empty if none of them responds. */
-        public Optional<RoundTrip> findRoundTrip() throws InterruptedException {
-            int limitMs = Math.min(patienceMs(), MAX_ROUND_TRIP_MS);
-            return Endpoint.fastestRoundTrip(Endpoint.parse(addresses()), limitMs, protocol());
-        }
-
-        /** If no bootstrap server responds, this returns a round trip that extends no timeout. */
-        public RoundTrip measureRoundTrip() throws InterruptedException {
-            return findRoundTrip().orElse(new RoundTrip(0));
-        }
-
         /** Returns a copy of the client properties with the overrides applied. */
         public Properties propertiesWith(Map<String, ?> overrides) {
             Properties copy = (Properties) properties.clone();
@@ -2465,93 +3188,15 @@ public class WatchIsr implements Callable<Integer> {
             return copy;
         }
 
-        /** Prefers the addresses that respond, because a client keeps waiting for a paused broker. */
-        public Admin admin(Map<String, ?> overrides) {
-            Properties config = propertiesWith(overrides);
-            config.put("bootstrap.servers", usableAddresses(Endpoint.SILENT));
-
-            // The client rejects a request timeout that exceeds the timeout of the whole call.
-            int requestTimeoutMs = new AdminClientConfig(config).getInt("request.timeout.ms");
-            config.put("request.timeout.ms", String.valueOf(Math.min(requestTimeoutMs, timeout.toMillis())));
-            config.putIfAbsent("default.api.timeout.ms", String.valueOf(timeout.toMillis()));
-            return create(Admin::create, config);
-        }
-
-        /** Connects without a probe. The property is bootstrap.servers, or bootstrap.controllers (KIP-919). */
-        public Admin adminAt(String property, String addresses, int timeoutMs) {
-            var config = propertiesWith(Map.of("request.timeout.ms", timeoutMs, "default.api.timeout.ms", timeoutMs));
-            config.remove("bootstrap.servers");
-            config.put(property, addresses);
-            return create(Admin::create, config);
-        }
-
-        /** Returns the usable bootstrap addresses, or else those in a tolerated state. Fails if there are neither. */
-        public String usableAddresses(Endpoint.State... tolerated) {
-            var found = Endpoint.probeAll(Endpoint.parse(addresses()), PROBE_TIMEOUT_MS, protocol());
-
-            // Any other state comes from a server that has responded in time.
-            boolean mayBeSlow = Set.of(Endpoint.SILENT, Endpoint.CLOSED).containsAll(found.keySet());
-            if (mayBeSlow && Collections.disjoint(found.keySet(), List.of(tolerated))) {
-                found = probePatiently(found);
-            }
-
-            if (found.containsKey(Endpoint.USABLE)) {
-                return found.get(Endpoint.USABLE);
-            }
-            for (Endpoint.State state : tolerated) {
-                if (found.containsKey(state)) {
-                    return found.get(state);
-                }
-            }
-
-            var problems = found.keySet().stream().map(Endpoint.State::problem).sorted();
-            throw Failures.unreachable(clusterName, problems.collect(joining(". At another address, ")));
-        }
-
-        /** Doubles the timeout of the probes until an address is usable, or until the time is used up. */
-        private Map<Endpoint.State, String> probePatiently(Map<Endpoint.State, String> firstResult) {
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs() - PROBE_TIMEOUT_MS);
-            Map<Endpoint.State, String> found = firstResult;
-            long attemptMs = PROBE_TIMEOUT_MS;
-            while (found.containsKey(Endpoint.SILENT) && !found.containsKey(Endpoint.USABLE)) {
-                long startNanos = System.nanoTime();
-                attemptMs = Math.min(2 * attemptMs, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - startNanos));
-                if (attemptMs <= PROBE_TIMEOUT_MS) {
-                    break;
-                }
-
-                found = probeInterruptibly((int) attemptMs);
-                if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < attemptMs / 2) {
-                    // No probe has timed out, so more time wouldn't help.
-                    break;
-                }
-            }
-            return found;
-        }
-
-        /** A socket ignores Ctrl-C, so a long probe runs on another thread. */
-        private Map<Endpoint.State, String> probeInterruptibly(int attemptMs) {
-            var probes = new FutureTask<>(() -> Endpoint.probeAll(Endpoint.parse(addresses()), attemptMs, protocol()));
-            Daemons.start("probes", probes);
-            try {
-                return probes.get();
-            } catch (InterruptedException e) {
-                throw new InterruptException(e);
-            } catch (ExecutionException e) {
-                throw new CompletionException(e.getCause());
-            }
-        }
-
-        /** The lab's nodes run on this machine, so a silent one is paused. Any other broker may be distant or busy. */
-        public int patienceMs() {
-            return LabCluster.isAt(addresses()) ? PROBE_TIMEOUT_MS : Math.max(PROBE_TIMEOUT_MS, timeoutMs());
+        public Clients with(Map<String, ?> overrides) {
+            return new Clients(propertiesWith(overrides), timeout, clusterName);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
         public static <T> T create(Function<Properties, T> constructor, Properties config) {
             try {
                 return constructor.apply(config);
-            } catch (KafkaException e) {
+            } catch (KafkaException | IllegalArgumentException | SecurityException e) {
                 boolean usesSasl = config.getProperty("security.protocol", "").startsWith("SASL");
                 if (usesSasl && !config.containsKey("sasl.jaas.config")) {
                     throw new Exit(USAGE, "SASL requires sasl.jaas.config. Add it to the --command-config file.");
@@ -2561,99 +3206,389 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** Lists the brokers of a cluster, and reads their settings. */
-    public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
+    /**
+     * Asks the nodes and the quorum, and records the results for {@link ClusterJudge}. It keeps one connection to each
+     * node. A request for the quorum has another one, because it blocks its connection while there is no controller.
+     */
+    public static final class ClusterObserver implements AutoCloseable {
+        private static final int AWAIT_INTERVAL_MS = 100;
+
+        /** After this long, the quorum is late, and the ports have to explain why. */
+        private static final int LATE_MS = 1_000;
+
+        /** After this long, another way to the quorum is tried, even if nothing shows that it has a leader. */
+        private static final int DETOUR_MS = 5_000;
+
+        private static final String STATIC_VOTERS = "controller.quorum.voters";
+        private static final String DYNAMIC_VOTERS = "controller.quorum.bootstrap.servers";
+
+        public enum Scope {
+            /** The nodes are asked only if the quorum is late. */
+            QUORUM,
+            ALL_NODES
+        }
+
+        public final Contact contact;
+
+        /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
+        public boolean trustsSilence;
+
+        private final Clients clients;
+        private final Observations seen;
+        private final long startNanos = System.nanoTime();
+        private final Map<Route, NodeLine> lines = new HashMap<>();
+
+        /** The lines' threads leave their results here, so that only the polling thread touches the observations. */
+        private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+
+        private final List<CompletableFuture<?>> round = new ArrayList<>();
+        private Scope scope;
+        private Route quorumRoute;
+        private long quorumAskedMs;
+        private long votersAskedMs = -DETOUR_MS;
+
+        private enum Purpose {
+            PORT,
+            QUORUM,
+            VOTERS
+        }
+
+        private record Route(Purpose purpose, int id, String address, boolean isController) {
+            static Route toBroker(Purpose purpose, Node node) {
+                return new Route(purpose, node.id(), Endpoint.address(node), false);
+            }
+
+            static Route toController(Purpose purpose, Node node) {
+                return new Route(purpose, node.id(), Endpoint.address(node), true);
+            }
+        }
+
+        /** Takes over the contact's connection. */
+        public ClusterObserver(Clients clients, Contact contact, Scope scope) {
+            this.clients = clients;
+            this.contact = contact;
+            this.scope = scope;
+            trustsSilence = LabCluster.isAt(clients.addresses());
+            seen = new Observations(contact.view(), contact.handshakeMs());
+
+            Node first = contact.node();
+            quorumRoute = new Route(
+                    Purpose.QUORUM,
+                    first.id(),
+                    Endpoint.address(first),
+                    contact.view().isController());
+            lineOf(quorumRoute).adopt(contact.client());
+        }
+
+        public static ClusterObserver open(Clients clients, Scope scope) {
+            return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+        }
+
+        /** Polls until the state meets the condition or the time is up, and returns the last state. */
+        public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
+            long deadlineMs = nowMs() + timeout.toMillis();
+            while (true) {
+                long nextMs = nowMs() + AWAIT_INTERVAL_MS;
+                ClusterState state = poll(AWAIT_INTERVAL_MS);
+                if (condition.test(state) || nowMs() > deadlineMs) {
+                    return state;
                 }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
+                TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
             }
         }
 
-        /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
-        public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+        /** Sends each request that isn't still pending, and waits up to the given time for those. */
+        public ClusterState poll(long waitMs) throws InterruptedException {
+            ClusterState state = judge();
+            boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+            if (isLate) {
+                scope = Scope.ALL_NODES;
+            }
+
+            // Before version 3.9, the quorum doesn't report the address of a dedicated controller.
+            boolean hasDedicated = !ClusterNodes.ids(state.brokers()).containsAll(ClusterNodes.ids(state.voters()));
+            if (isLate || (scope == Scope.ALL_NODES && hasDedicated && votersAskedMs < 0)) {
+                askForVoters(state);
+            }
+            if (scope == Scope.ALL_NODES) {
+                askNodes(state, isLate);
+            }
+            askQuorum(state);
+
             try {
-                return response.all().get().get(resource).entries().stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-            } catch (ExecutionException e) {
-                return Map.of();
+                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
+                        .get(waitMs, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+                // The judge sees which requests have no response.
+            }
+            round.clear();
+            return judge();
+        }
+
+        /** Judges the results that have arrived, without sending anything. */
+        public ClusterState judge() {
+            while (!results.isEmpty()) {
+                results.remove().run();
+            }
+            return new ClusterJudge(seen, nowMs(), trustsSilence).judge();
+        }
+
+        /** A controller may reject the credentials for the brokers, so it gets a request only to explain a failure. */
+        private void askNodes(ClusterState state, boolean isLate) {
+            state.brokers().forEach(broker -> askNode(Route.toBroker(Purpose.PORT, broker), this::describeNode));
+            for (Node voter : state.voters()) {
+                PortState latest = seen.latestReaction(voter.id());
+                boolean isLeftAlone = (latest == PortState.OPEN || latest == PortState.REJECTS)
+                        && !isLate
+                        && (state.status() != QuorumStatus.ACTIVE
+                                || state.running().contains(voter.id()));
+                if (!voter.isEmpty() && !ClusterNodes.ids(state.brokers()).contains(voter.id()) && !isLeftAlone) {
+                    askNode(
+                            Route.toController(Purpose.PORT, voter),
+                            latest.acceptsConnections() ? this::describeNode : this::knock);
+                }
             }
         }
 
-        /** Returns the topics that these brokers store, including those that the principal can't describe. */
-        public static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
-                throws ExecutionException, InterruptedException {
-            return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
-                    .flatMap(logDirs -> logDirs.values().stream())
-                    .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
-                    .map(partition -> partition.topic())
-                    .collect(toCollection(TreeSet::new));
+        private void askNode(Route route, NodeLine.Request request) {
+            // A node can return with another address.
+            for (Route old : List.copyOf(lines.keySet())) {
+                if (old.purpose == Purpose.PORT && old.id == route.id && !old.equals(route)) {
+                    lines.remove(old).close();
+                }
+            }
+
+            NodeLine line = lineOf(route);
+            if (line.isFree()) {
+                seen.onNodeAsked(route.id, nowMs());
+                start(route, request, state -> () -> seen.onNodeReacted(route.id, state));
+            }
         }
 
-        public static List<Integer> ids(Collection<Node> nodes) {
-            return nodes.stream().map(Node::id).toList();
+        private Runnable describeNode(NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            NodeView view = client.describe(timeoutMs);
+            long atMs = nowMs();
+            return () -> seen.onNodeResponded(client.node.id(), view, atMs);
         }
 
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+        private Runnable knock(NodeClient client, int timeoutMs) {
+            PortState state = Endpoint.knock(client.node);
+            return () -> seen.onNodeReacted(client.node.id(), state);
+        }
+
+        /**
+         * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
+         * one by one, and the controllers themselves if they seem to have a leader.
+         */
+        private void askQuorum(ClusterState state) {
+            seen.onQuorumAsked(nowMs());
+            List<Route> brokers = state.brokers().stream()
+                    .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
+                    .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
+                    .toList();
+            boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
+            boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
+            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
+                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+            if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
+                quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
+                quorumAskedMs = nowMs();
+            }
+            if (lineOf(quorumRoute).isFree()) {
+                quorumAskedMs = nowMs();
+                askQuorumAt(quorumRoute);
+            }
+
+            boolean mayHaveLeader = state.votersWhosePort(PortState::hasFailed).size() * 2
+                    < state.voters().size();
+            if (hasLeader || (mayHaveLeader && state.unansweredMs() > (brokers.isEmpty() ? LATE_MS : DETOUR_MS))) {
+                state.voters().stream()
+                        .filter(voter -> !voter.isEmpty())
+                        .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+            }
+        }
+
+        private void askQuorumAt(Route route) {
+            long askedMs = nowMs();
+            start(route, (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs), state -> () -> {});
+        }
+
+        private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            Set<Errors> errors;
+            try {
+                var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
+                var response =
+                        (DescribeQuorumResponse) client.send(new DescribeQuorumRequest.Builder(request), timeoutMs);
+                errors = response.errorCounts().keySet();
+                if (Set.of(Errors.NONE).containsAll(errors)) {
+                    QuorumSample sample = QuorumSample.of(response.data());
+                    long atMs = nowMs();
+                    return () -> {
+                        seen.onQuorumDescribed(sample, askedMs, atMs);
+                        quorumRoute = sample.isFollowed() ? route : quorumRoute;
+                    };
+                }
+            } catch (UnsupportedVersionException e) {
+                errors = Set.of(Errors.UNSUPPORTED_VERSION);
+            }
+
+            long atMs = nowMs();
+            Optional<Observations.Reply> reply = replyFor(errors, route);
+            return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+        }
+
+        /**
+         * A controller's own error says little, because it may be a follower, be starting, or see another principal.
+         */
+        private Optional<Observations.Reply> replyFor(Set<Errors> errors, Route route) {
+            if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
+                    && route.isController == contact.view().isController()) {
+                return Optional.of(Observations.Reply.DENIED);
+            } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
+                return Optional.of(Observations.Reply.UNSUPPORTED);
+            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+                return Optional.of(Observations.Reply.NO_LEADER);
+            }
+            return Optional.empty();
+        }
+
+        /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */
+        private void askForVoters(ClusterState state) {
+            boolean isDue = state.voters().stream().allMatch(Node::isEmpty) && nowMs() - votersAskedMs >= DETOUR_MS;
+            if (isDue && !contact.view().isController()) {
+                votersAskedMs = nowMs();
+                start(
+                        Route.toBroker(
+                                Purpose.VOTERS,
+                                state.usableBrokers().stream().findFirst().orElse(contact.node())),
+                        this::readVoterSettings,
+                        port -> () -> {});
+            }
+        }
+
+        private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(broker.node.idString())
+                    .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
+            var request = new DescribeConfigsRequest.Builder(
+                    new DescribeConfigsRequestData().setResources(List.of(resource)));
+
+            Map<String, String> settings = new HashMap<>();
+            for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
+                    .data()
+                    .results()) {
+                result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
+            }
+
+            List<Node> voters = ClusterNodes.parseVoters(settings.get(STATIC_VOTERS));
+            String servers = Objects.toString(settings.get(DYNAMIC_VOTERS), "");
+            if (!voters.isEmpty() || servers.isBlank()) {
+                return () -> seen.addVoters(voters);
+            }
+            List<Node> controllers = Endpoint.parse(servers);
+            return () -> controllers.forEach(
+                    node -> start(Route.toController(Purpose.VOTERS, node), this::listControllers, port -> () -> {}));
+        }
+
+        private Runnable listControllers(NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            NodeView view = client.describe(timeoutMs);
+            return () -> seen.addVoters(
+                    view.isController()
+                                    && view.clusterId().equals(contact.view().clusterId())
+                            ? view.nodes()
+                            : List.of());
+        }
+
+        private void start(Route route, NodeLine.Request request, Function<PortState, Runnable> onFailure) {
+            NodeLine line = lineOf(route);
+            if (line.isFree()) {
+                round.add(line.start(request, onFailure).thenAccept(results::add));
+            }
+        }
+
+        private NodeLine lineOf(Route route) {
+            return lines.computeIfAbsent(route, any -> {
+                Node address = Endpoint.parse(route.address).get(0);
+                return new NodeLine(
+                        clients, new Node(route.id, address.host(), address.port()), route.isController, contact);
+            });
+        }
+
+        private long nowMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        @Override
+        public void close() {
+            lines.values().forEach(NodeLine::close);
         }
     }
 
     /**
-     * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
-     * request doesn't have to cover a handshake.
+     * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
+     * chooses a random broker, and waits if that one is paused.
      */
-    public record ConnectedAdmin(Admin admin) implements AutoCloseable {
-        private static final int NEXT_CLIENT_AFTER_MS = 1_000;
-        private static final int MAX_CLIENTS = 4;
+    public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
+        private static final int FIRST_ATTEMPT_MS = 5_000;
 
-        /**
-         * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
-         * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
-         *
-         * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
-         */
-        public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
-                throws ExecutionException, InterruptedException {
-            Deque<Admin> racing = new ConcurrentLinkedDeque<>();
-            BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
-            try {
-                while (true) {
-                    // The oldest clients stay, because a slow handshake needs all of its time.
-                    if (racing.size() == MAX_CLIENTS) {
-                        racing.removeLast().close(Duration.ZERO);
-                    }
-
-                    Admin client = newClient.get();
-                    racing.add(client);
-                    var response = client.describeCluster().nodes();
-                    response.whenComplete((nodes, error) -> {
-                        if (racing.contains(client)) {
-                            finished.add(Map.entry(client, response));
+        /** The broker may fail just after it has responded, so this starts over until the timeout. */
+        public static ConnectedAdmin open(Clients clients) {
+            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+            for (int attempt = 1; ; attempt++) {
+                try (Contact contact = Contact.withBroker(clients)) {
+                    Admin admin = create(clients, contact.node());
+                    try {
+                        turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
+                        return new ConnectedAdmin(admin, contact);
+                    } catch (InterruptedException e) {
+                        admin.close(Duration.ZERO);
+                        throw new InterruptException(e);
+                    } catch (ExecutionException e) {
+                        admin.close(Duration.ZERO);
+                        if (!(e.getCause() instanceof RetriableException) || System.nanoTime() - deadlineNanos > 0) {
+                            throw Failures.toExit(e, clients.clusterName());
                         }
-                    });
-
-                    var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
-                    if (first != null && racing.contains(first.getKey())) {
-                        first.getValue().get();
-                        racing.remove(first.getKey());
-                        return new ConnectedAdmin(first.getKey());
                     }
                 }
-            } finally {
-                racing.forEach(loser -> loser.close(Duration.ZERO));
+            }
+        }
+
+        /**
+         * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
+         */
+        public static Admin create(Clients clients, Node broker) {
+            Properties config = clients.propertiesWith(Map.of(
+                    "bootstrap.servers",
+                    Endpoint.address(broker),
+                    "default.api.timeout.ms",
+                    clients.timeoutMs(),
+                    "retries",
+                    Integer.MAX_VALUE,
+                    "metadata.recovery.strategy",
+                    "none"));
+
+            // The client rejects a request timeout that exceeds the timeout of the whole call.
+            config.merge(
+                    "request.timeout.ms",
+                    clients.timeoutMs(),
+                    (own, whole) -> Math.min(Integer.parseInt(own.toString().strip()), clients.timeoutMs()));
+            return Clients.create(Admin::create, config);
+        }
+
+        /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
+        public static void turnTo(Admin admin, Node broker, int timeoutMs)
+                throws ExecutionException, InterruptedException {
+            if (broker.id() >= 0) {
+                admin.describeFeatures(new DescribeFeaturesOptions()
+                                .nodeId(broker.id())
+                                .timeoutMs(timeoutMs))
+                        .featureMetadata()
+                        .get();
             }
         }
 
@@ -2815,6 +3750,167 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
+    /**
+     * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
+     * slow handshake, so a late attempt keeps its whole timeout while the next address is tried beside it.
+     *
+     * @param handshakeMs how long the node took to connect, authenticate and respond
+     */
+    public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs) implements AutoCloseable {
+        private static final int NEXT_ADDRESS_AFTER_MS = 800;
+        private static final int RETRY_INTERVAL_MS = 500;
+
+        /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
+        private static final int MIN_ATTEMPTS = 3;
+
+        private static final int SAME_ADDRESS_AFTER_MS = 4_000;
+
+        /** No address has led to a response. */
+        public static final class Unreachable extends Exit {
+            public final transient Set<Endpoint.Problem> problems;
+
+            Unreachable(Clients clients, Set<Endpoint.Problem> problems) {
+                super(
+                        UNREACHABLE,
+                        Failures.unreachable(clients.clusterName(), describe(problems))
+                                .getMessage());
+                this.problems = problems;
+            }
+
+            private static String describe(Set<Endpoint.Problem> problems) {
+                return problems.stream()
+                        .map(Endpoint.Problem::text)
+                        .distinct()
+                        .sorted()
+                        .collect(joining(". At another address, "));
+            }
+        }
+
+        /**
+         * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
+         */
+        public static Contact withBroker(Clients clients) {
+            Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+            List<Node> brokers = bootstrap.view.nodes().stream()
+                    .filter(broker -> !broker.isFenced())
+                    .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
+                    .toList();
+            Optional<Node> same = brokers.stream()
+                    .filter(broker -> Endpoint.address(broker).equals(Endpoint.address(bootstrap.node)))
+                    .findFirst();
+            if (same.isPresent() || brokers.isEmpty()) {
+                return new Contact(
+                        same.orElse(bootstrap.node), bootstrap.client, bootstrap.view, bootstrap.handshakeMs);
+            }
+
+            try (bootstrap) {
+                return first(clients, brokers, EndpointType.BROKER);
+            } catch (Unreachable e) {
+                String text = "the cluster advertises the address " + Endpoint.address(brokers.get(0))
+                        + ", which is unreachable. Check advertised.listeners on the brokers";
+                boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
+                throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
+            }
+        }
+
+        /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
+        public static Contact first(Clients clients, List<Node> nodes, EndpointType type) {
+            var search = new Search(clients, type, new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
+            List<CompletableFuture<?>> attempts = new ArrayList<>();
+            try {
+                for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS) && !search.winner.isDone(); i++) {
+                    Node node = nodes.get(i % nodes.size());
+                    attempts.add(CompletableFuture.runAsync(() -> search.attempt(node), Daemons.NEW_THREAD));
+                    if (attempts.size() == nodes.size()) {
+                        CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
+                                .thenRun(search::giveUp);
+                    }
+
+                    boolean hasNext = attempts.size() < nodes.size();
+                    var next = hasNext ? CompletableFuture.anyOf(search.winner, attempts.get(i)) : search.winner.copy();
+                    next.completeOnTimeout(
+                                    null,
+                                    hasNext ? NEXT_ADDRESS_AFTER_MS : SAME_ADDRESS_AFTER_MS,
+                                    TimeUnit.MILLISECONDS)
+                            .get();
+                }
+                return search.winner.get();
+            } catch (InterruptedException e) {
+                search.giveUp();
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+            }
+        }
+
+        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+        private record Search(
+                Clients clients, EndpointType type, CompletableFuture<Contact> winner, Set<Endpoint.Problem> problems) {
+            void attempt(Node node) {
+                try {
+                    NodeClient client = new NodeClient(clients, node);
+                    if (reach(client).filter(winner::complete).isEmpty()) {
+                        client.close();
+                    }
+                } catch (InterruptedException | RuntimeException | Error e) {
+                    winner.completeExceptionally(e);
+                }
+            }
+
+            /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
+            private Optional<Contact> reach(NodeClient client) throws InterruptedException {
+                long firstNanos = System.nanoTime();
+                Endpoint.Problem problem;
+                for (boolean isFirst = true; ; isFirst = false) {
+                    long startNanos = System.nanoTime();
+                    try {
+                        NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
+                        if (!view.isController() || type == EndpointType.CONTROLLER) {
+                            return Optional.of(new Contact(client.node, client, view, millisSince(startNanos)));
+                        }
+                        problem = Endpoint.CONTROLLER;
+                    } catch (NodeClient.Failure e) {
+                        problem =
+                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                    }
+
+                    if (!problem.equals(Endpoint.SILENT)
+                            || winner.isDone()
+                            || millisSince(firstNanos) > clients.timeoutMs()) {
+                        problems.add(problem);
+                        return Optional.empty();
+                    }
+                    Thread.sleep(RETRY_INTERVAL_MS);
+                }
+            }
+
+            private Endpoint.Problem explainSilence(Node node) {
+                boolean lacksTls =
+                        clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
+                String text = "security.protocol requires TLS, but the listener doesn't use it";
+                return lacksTls ? new Endpoint.Problem(PortState.REJECTS, text) : Endpoint.SILENT;
+            }
+
+            void giveUp() {
+                winner.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+            }
+        }
+
+        /** Extends a timeout that suits a local cluster by the time that a new connection to this one may take. */
+        public int extend(int localTimeoutMs) {
+            return localTimeoutMs + 2 * handshakeMs;
+        }
+
+        private static int millisSince(long startNanos) {
+            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+
     /** Replaces the characters that a terminal would interpret with escapes, which are also valid in JSON. */
     public static final class ControlCharacters {
         private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
@@ -2833,6 +3929,9 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Creates threads that don't keep the JVM alive. */
     public static final class Daemons {
+        /** The common pool has one thread on a small machine, so a task that may block gets its own. */
+        public static final Executor NEW_THREAD = task -> start("task", task);
+
         public static Thread start(String name, Runnable task) {
             Thread thread = named(name).newThread(task);
             thread.start();
@@ -2848,29 +3947,24 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** Probes a node's port to find out why a client can't use it. A Kafka client would only report a timeout. */
+    /** Parses addresses, and explains why Kafka's client has failed at one. The client only reports a disconnect. */
     public static final class Endpoint {
-        public record State(String problem) {}
+        public record Problem(PortState state, String text) {}
 
-        public static final State USABLE = new State("");
-        public static final State CONTROLLER =
-                new State("the port belongs to a controller. Specify a broker's port instead");
-        public static final State SILENT =
-                new State("there is no response. Run './jbang find-controller' to see which nodes are down");
-        public static final State CLOSED = new State("nothing is listening there. Start a cluster with"
-                + " './jbang cluster up', or specify your own with --bootstrap-server");
+        public static final Problem CONTROLLER =
+                new Problem(PortState.REJECTS, "the port belongs to a controller. Specify a broker's port instead");
+        public static final Problem SILENT = new Problem(
+                PortState.SILENT, "there is no response. Run './jbang find-controller' to see which nodes are down");
+        public static final Problem CLOSED = new Problem(
+                PortState.CLOSED,
+                "nothing is listening there. Start a cluster with"
+                        + " './jbang cluster up', or specify your own with --bootstrap-server");
 
-        /** In place of a security.protocol, this asks only whether Kafka responds. */
-        public static final String ANY = "any";
-
-        /** The first version of the DescribeCluster request that can include fenced brokers. */
-        private static final short LISTS_FENCED_BROKERS = 2;
-
+        private static final int PROBE_TIMEOUT_MS = 2_000;
         private static final int TLS_ALERT = 0x15;
-        private static final int TLS_HANDSHAKE = 0x16;
 
-        /** A broker may take this many times as long to respond as the bootstrap server did. */
-        private static final int SLOWDOWN_TOLERATED = 4;
+        /** This is an ApiVersions request in version 0, which every Kafka server accepts. */
+        private static final byte[] VERSIONS_REQUEST = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
 
         /** Parses HOST:PORT,... into nodes with the IDs -1, -2 and so on. */
         public static List<Node> parse(String addresses) {
@@ -2890,213 +3984,62 @@ public class WatchIsr implements Callable<Integer> {
             return Utils.formatAddress(node.host(), node.port());
         }
 
-        static boolean anyResponds(Collection<Node> nodes, int timeoutMs) {
-            return probeAll(nodes, timeoutMs, ANY).containsKey(USABLE);
+        /** Only opens a connection, which no broker counts as a failed authentication. */
+        public static PortState knock(Node node) {
+            try {
+                connect(node).close();
+                return PortState.OPEN;
+            } catch (IOException | IllegalArgumentException e) {
+                return e instanceof ConnectException ? PortState.CLOSED : PortState.NO_ROUTE;
+            }
         }
 
         /**
-         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
-         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
-         *
-         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
+         * Explains a disconnect. If the client uses TLS, this sends nothing, because its settings may well be right.
          */
-        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                return false;
+        static Problem explain(Node node, String protocol) {
+            PortState port = knock(node);
+            if (port != PortState.OPEN) {
+                return new Problem(port, CLOSED.text);
             }
 
-            try {
-                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
-                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
-                boolean listsFenced = describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS;
-                var brokers = listsFenced
-                        ? registeredNodes(node, EndpointType.BROKER, timeoutMs)
-                        : liveBrokers(node, timeoutMs);
-                return !brokers.isEmpty() && !brokers.containsKey(node.id());
-            } catch (IOException | RuntimeException e) {
-                // Kafka has responded once, and nothing proves that it is another node.
-                return false;
+            int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);
+            if (firstByte == TLS_ALERT) {
+                return needsProtocol("the listener requires TLS", protocol.replace("PLAINTEXT", "SSL"));
             }
+            return firstByte > 0
+                    ? new Problem(PortState.CLOSED, "the server on that port isn't Kafka, or requires TLS")
+                    : SILENT;
         }
 
-        /** Lists the controllers, or the brokers including the fenced ones. */
-        static Map<Integer, Node> registeredNodes(Node node, EndpointType type, int timeoutMs) throws IOException {
-            boolean isBroker = type == EndpointType.BROKER;
-            var data =
-                    new DescribeClusterRequestData().setEndpointType(type.id()).setIncludeFencedBrokers(isBroker);
-            var request = new DescribeClusterRequest.Builder(data).build(isBroker ? LISTS_FENCED_BROKERS : 1);
-            return ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
+        static Problem needsProtocol(String problem, String protocol) {
+            return new Problem(
+                    PortState.REJECTS,
+                    problem + ". Set security.protocol=" + protocol + " in the --command-config file");
         }
 
-        private static Map<Integer, Node> liveBrokers(Node node, int timeoutMs) throws IOException {
-            var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
-            return ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+        /** Kafka's response begins with its size, whose first byte is 0. */
+        static boolean respondsInPlaintext(Node node) {
+            return firstResponseByte(node) == 0;
         }
 
-        /** Groups the nodes' addresses by state. Each probe has a thread, so that a dead host delays no other. */
-        public static Map<State, String> probeAll(Collection<Node> nodes, int timeoutMs, String protocol) {
-            Executor newThread = task -> new Thread(task).start();
-            Map<String, CompletableFuture<State>> states = new LinkedHashMap<>();
-            for (Node node : nodes) {
-                Supplier<State> probe = () -> probe(node, timeoutMs, protocol);
-                states.computeIfAbsent(address(node), address -> CompletableFuture.supplyAsync(probe, newThread));
-            }
-            Function<String, State> awaitState = address -> states.get(address).join();
-            return states.keySet().stream().collect(groupingBy(awaitState, LinkedHashMap::new, joining(",")));
-        }
-
-        private static State probe(Node node, int timeoutMs, String protocol) {
-            State afterDisconnect = SILENT;
-            try {
-                long startNanos = System.nanoTime();
-                ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
-                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
-                if (protocol.endsWith("SSL")) {
-                    return new State("security.protocol requires TLS, but the listener doesn't use it");
-                } else if (!protocol.equals("PLAINTEXT")) {
-                    return USABLE;
-                } else if (apis.apiVersion(ApiKeys.METADATA.id) == null) {
-                    return CONTROLLER;
-                }
-
-                // A client continues with the addresses in the metadata, so one of those must work too.
-                afterDisconnect = needsProtocol("the broker requires authentication", "SASL_PLAINTEXT");
-                List<Node> brokers = List.copyOf(liveBrokers(node, timeoutMs).values());
-                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
-                if (brokers.isEmpty() || anyResponds(brokers, brokerTimeoutMs)) {
-                    return USABLE;
-                }
-                return new State("the cluster advertises the address " + address(brokers.get(0))
-                        + ", which is unreachable. Check advertised.listeners on the brokers");
-            } catch (SSLException e) {
-                return protocol.equals("PLAINTEXT") ? needsProtocol("the listener requires TLS", "SSL") : USABLE;
-            } catch (UnknownHostException e) {
-                return new State("the host name is unknown");
-            } catch (ConnectException | NoRouteToHostException e) {
-                return CLOSED;
-            } catch (ProtocolException e) {
-                return new State("the server on that port isn't Kafka");
-            } catch (IOException | RuntimeException e) {
-                return e instanceof SocketTimeoutException ? SILENT : afterDisconnect;
-            }
-        }
-
-        private static State needsProtocol(String problem, String protocol) {
-            return new State(problem + ". Set security.protocol=" + protocol + " in the --command-config file");
-        }
-
-        /**
-         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
-         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
-         *
-         * @throws SSLException if the listener uses TLS
-         */
-        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
-            try {
-                return (ApiVersionsResponse) ask(node, versionsRequest(), timeoutMs);
-            } catch (ConnectException | NoRouteToHostException e) {
-                throw e;
-            } catch (SocketTimeoutException | SocketException | EOFException e) {
-                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
-                    throw new SSLException("the listener uses TLS");
-                }
-                throw e;
-            }
-        }
-
-        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(tlsHello(node));
-                int recordType = socket.getInputStream().read();
-                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
-            } catch (IOException | NoSuchAlgorithmException e) {
-                return false;
-            }
-        }
-
-        /** The hello includes the host name, by which a proxy may choose the broker. */
-        private static byte[] tlsHello(Node node) throws IOException, NoSuchAlgorithmException {
-            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
-            engine.setUseClientMode(true);
-            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-            engine.wrap(ByteBuffer.allocate(0), hello);
-            return Arrays.copyOf(hello.array(), hello.position());
-        }
-
-        /** Returns the round trip to the node that responds first. The result is empty if none of them responds. */
-        static Optional<RoundTrip> fastestRoundTrip(List<Node> nodes, int timeoutMs, String protocol)
-                throws InterruptedException {
-            List<Callable<RoundTrip>> measurements = new ArrayList<>();
-            for (Node node : nodes) {
-                measurements.add(() -> {
-                    byte[] greeting = protocol.endsWith("SSL") ? tlsHello(node) : frame(versionsRequest());
-                    // A single measurement may include a pause of either JVM.
-                    int firstMs = responseTimeMs(node, greeting, timeoutMs);
-                    return new RoundTrip(Math.min(firstMs, responseTimeMs(node, greeting, timeoutMs)));
-                });
-            }
-
-            ExecutorService threads = Executors.newCachedThreadPool();
-            try {
-                return Optional.of(threads.invokeAny(measurements));
-            } catch (ExecutionException noResponse) {
-                return Optional.empty();
-            } finally {
-                threads.shutdown();
-            }
-        }
-
-        private static int responseTimeMs(Node node, byte[] greeting, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(greeting);
-                long sentNanos = System.nanoTime();
-                if (socket.getInputStream().read() < 0) {
-                    throw new EOFException();
-                }
-                return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
-            }
-        }
-
-        private static AbstractRequest versionsRequest() {
-            return new ApiVersionsRequest.Builder().build((short) 0);
-        }
-
-        private static RequestHeader headerOf(AbstractRequest request) {
-            return new RequestHeader(request.apiKey(), request.version(), "", 1);
-        }
-
-        /** If the size were written separately, Nagle's algorithm would hold back the rest for a round trip. */
-        private static byte[] frame(AbstractRequest request) {
-            ByteBuffer body = request.serializeWithHeader(headerOf(request));
-            return ByteBuffer.allocate(Integer.BYTES + body.remaining())
-                    .putInt(body.remaining())
-                    .put(body)
-                    .array();
-        }
-
-        /** Sends one request without a client. Throws SSLException if the listener uses TLS. */
-        static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
-            try (Socket socket = connect(node, timeoutMs)) {
-                socket.getOutputStream().write(frame(request));
-                DataInputStream in = new DataInputStream(socket.getInputStream());
-                int size = in.readInt();
-                int firstByte = size >>> 24;
-                if (firstByte != 0) {
-                    throw firstByte == TLS_ALERT ? new SSLException("the listener uses TLS") : new ProtocolException();
-                }
-                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), headerOf(request));
+        private static int firstResponseByte(Node node) {
+            try (Socket socket = connect(node)) {
+                socket.getOutputStream().write(VERSIONS_REQUEST);
+                return socket.getInputStream().read();
+            } catch (IOException e) {
+                return -1;
             }
         }
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
-        public static Socket connect(Node node, int timeoutMs) throws IOException {
+        private static Socket connect(Node node) throws IOException {
             IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();
                 try {
-                    socket.connect(new InetSocketAddress(address, node.port()), timeoutMs);
-                    socket.setSoTimeout(timeoutMs);
+                    socket.connect(new InetSocketAddress(address, node.port()), PROBE_TIMEOUT_MS);
+                    socket.setSoTimeout(PROBE_TIMEOUT_MS);
                     return socket;
                 } catch (IOException e) {
                     socket.close();
@@ -3156,7 +4099,7 @@ public class WatchIsr implements Callable<Integer> {
             } else if (e instanceof AuthorizationException) {
                 return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
             } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
-                return unreachable(cluster, Endpoint.SILENT.problem());
+                return unreachable(cluster, Endpoint.SILENT.text());
             } else if (e instanceof ConfigException) {
                 return invalidProperties(e);
             } else if (e.getCause() != null) {
@@ -3725,7 +4668,6 @@ public class WatchIsr implements Callable<Integer> {
         static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
-        private static final int PROBE_TIMEOUT_MS = 1_000;
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -3773,7 +4715,8 @@ public class WatchIsr implements Callable<Integer> {
             File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
             return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
                     || CHOSEN_HOME.isEmpty()
-                            && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+                            && Endpoint.parse(DEFAULT_ADDRESSES).stream()
+                                    .anyMatch(node -> Endpoint.knock(node) == PortState.OPEN);
         }
 
         private static boolean hasProcess(File directory) {
@@ -3853,143 +4796,293 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /**
-     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
-     * Earlier versions reject every write with acks=all to such a partition.
+     * A lasting connection to one node, through Kafka's own network client with the user's settings. An admin client
+     * can't do this job, because it chooses the node itself. Use it from one thread at a time.
      */
-    public enum MinIsrCap {
-        CAPPED,
-        UNCAPPED,
-        UNKNOWN;
+    public static final class NodeClient implements AutoCloseable {
+        private static final String CLIENT_ID = "kraft-lab";
+        private static final int POLL_MS = 100;
+        private static final int NO_IDLE_TIMEOUT = -1;
+        private static final short LISTS_FENCED_BROKERS = 2;
 
-        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
-        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+        /** Without a limit, the client would take the first bytes of TLS or HTTP for a size, and run out of memory. */
+        private static final int MAX_RESPONSE_BYTES = 1 << 24;
 
-        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
-        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
-            try {
-                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
-                var features = admin.describeFeatures(options).featureMetadata().get();
-                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
-                if (versions == null) {
-                    return fromSettings(ClusterNodes.settings(admin, brokerId, timeoutMs));
+        /** A proxy without a node behind it closes a connection sooner than this. */
+        private static final long HELD_CONNECTION_NANOS = 900_000_000;
+
+        public final Node node;
+
+        /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
+        public volatile boolean wasDisconnected;
+
+        private final Clients clients;
+        private final NetworkClient network;
+
+        /** A request has got no response. */
+        public static final class Failure extends IOException {
+            public final transient Endpoint.Problem problem;
+
+            Failure(Endpoint.Problem problem) {
+                super(problem.text());
+                this.problem = problem;
+            }
+        }
+
+        public NodeClient(Clients clients, Node node) {
+            this.clients = clients;
+            this.node = node;
+            network = Clients.create(NodeClient::newNetwork, clients.properties());
+        }
+
+        /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
+        private static NetworkClient newNetwork(Properties properties) {
+            var config = new AdminClientConfig(properties);
+            var log = new LogContext();
+            var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+            var selector = new org.apache.kafka.common.network.Selector(
+                    MAX_RESPONSE_BYTES,
+                    NO_IDLE_TIMEOUT,
+                    new Metrics(),
+                    Time.SYSTEM,
+                    CLIENT_ID,
+                    Map.of(),
+                    false,
+                    channels,
+                    log);
+            return new NetworkClient(
+                    selector,
+                    new ManualMetadataUpdater(),
+                    properties.getProperty("client.id", CLIENT_ID),
+                    1,
+                    0,
+                    0,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Selectable.USE_DEFAULT_BUFFER_SIZE,
+                    Integer.MAX_VALUE,
+                    config.getLong("socket.connection.setup.timeout.ms"),
+                    config.getLong("socket.connection.setup.timeout.max.ms"),
+                    Time.SYSTEM,
+                    true,
+                    new ApiVersions(),
+                    log,
+                    MetadataRecoveryStrategy.NONE,
+                    BootstrapConfiguration.DISABLED,
+                    false);
+        }
+
+        /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
+        public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
+            var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+            long offset = apis.data().finalizedFeaturesEpoch();
+            boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+
+            if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
+                EndpointType type = isController ? EndpointType.CONTROLLER : EndpointType.BROKER;
+                var request = new DescribeClusterRequestData()
+                        .setEndpointType(type.id())
+                        .setIncludeFencedBrokers(!isController);
+                var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
+                if (cluster.data().errorCode() == 0) {
+                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
                 }
-                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
-            } catch (ExecutionException e) {
-                return UNKNOWN;
+            }
+            if (isController) {
+                return new NodeView("", offset, List.of(), true);
+            }
+
+            var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+            return new NodeView(
+                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+        }
+
+        private static List<Node> sorted(Map<Integer, Node> nodesById) {
+            return List.copyOf(new TreeMap<>(nodesById).values());
+        }
+
+        /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
+        public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
+                throws Failure, InterruptedException {
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
+            // An open connection may have been closed since its last use, so a second one gets a chance.
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                connect(deadlineNanos);
+                long nowMs = Time.SYSTEM.milliseconds();
+                network.send(network.newClientRequest(node.idString(), request, nowMs, true), nowMs);
+
+                List<ClientResponse> responses = List.of();
+                while (responses.isEmpty()) {
+                    responses = poll(deadlineNanos);
+                }
+                if (responses.get(0).versionMismatch() != null) {
+                    throw responses.get(0).versionMismatch();
+                } else if (responses.get(0).hasResponse()) {
+                    return responses.get(0).responseBody();
+                }
+                wasDisconnected = true;
+            }
+
+            // A SASL listener reports its versions to any client, and disconnects at the next request.
+            String protocol = clients.protocol();
+            throw new Failure(
+                    protocol.startsWith("SASL")
+                            ? Endpoint.SILENT
+                            : Endpoint.needsProtocol("the broker requires authentication", "SASL_" + protocol));
+        }
+
+        /** With each attempt, the client moves on to the next IP address of the host. */
+        private void connect(long deadlineNanos) throws Failure, InterruptedException {
+            long startNanos = System.nanoTime();
+            int failures = 0;
+            while (!network.ready(node, Time.SYSTEM.milliseconds())) {
+                poll(deadlineNanos);
+                if (network.authenticationException(node) != null) {
+                    throw new Failure(new Endpoint.Problem(
+                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
+                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
+                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+                    throw new Failure(problem);
+                }
             }
         }
 
-        private static MinIsrCap fromSettings(Map<String, String> settings) {
-            if (settings.isEmpty()) {
-                return UNKNOWN;
+        private long countAddresses() throws Failure {
+            try {
+                InetAddress[] all = InetAddress.getAllByName(node.host());
+                return Arrays.stream(all)
+                        .filter(address -> address.getClass() == all[0].getClass())
+                        .count();
+            } catch (UnknownHostException e) {
+                throw new Failure(new Endpoint.Problem(PortState.NO_ROUTE, "the host name is unknown"));
             }
-            return settings.containsKey(SETTING_SINCE_3_7) ? CAPPED : UNCAPPED;
         }
 
-        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
-        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
-            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (System.nanoTime() - deadlineNanos > 0) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.SILENT);
+            }
+
+            try {
+                return network.poll(POLL_MS, Time.SYSTEM.milliseconds());
+            } catch (RuntimeException invalidResponse) {
+                network.close(node.idString());
+                throw new Failure(Endpoint.explain(node, clients.protocol()));
+            }
+        }
+
+        @Override
+        public void close() {
+            network.close();
         }
     }
 
-    /**
-     * The topics' values of min.insync.replicas. A topic that was deleted in the meantime isn't listed anywhere.
-     *
-     * @param inherited the topics that have no value of their own
-     * @param unreported the topics for which the broker omits the setting
-     * @param failures the topics whose settings couldn't be read
-     */
-    public record MinIsrs(
-            Map<String, Integer> byTopic,
-            Set<String> inherited,
-            Set<String> unreported,
-            Map<String, ExecutionException> failures) {
-        private static final String NAME = "min.insync.replicas";
+    /** Sends one request at a time to a node, on its own thread, so that a silent node delays no other. */
+    public static final class NodeLine {
+        /**
+         * A network fault can leave a connection dead for good, so it is replaced after this long. Each timeout doubles
+         * it.
+         */
+        private static final int FIRST_TIMEOUT_MS = 10_000;
 
-        /** Reads the settings of all the topics with one request. */
-        public static MinIsrs query(Admin admin, Collection<String> topics, int timeoutMs) throws InterruptedException {
-            var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
-            var responses =
-                    admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+        private static final long BACKOFF_AFTER_FAILURE_NANOS = 200_000_000;
+        private static final long BACKOFF_AFTER_REJECTION_NANOS = 5_000_000_000L;
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
-            for (var response : responses.values().entrySet()) {
-                String topic = response.getKey().name();
+        /** Returns the action that records its result. */
+        interface Request {
+            Runnable send(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException;
+        }
+
+        private final Node node;
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("node-line"));
+
+        /**
+         * A controller's listener often has no security, even if the brokers' listener has. The first entry is in use.
+         */
+        private final List<Clients> settings = new ArrayList<>();
+
+        private final int maxTimeoutMs;
+        private volatile NodeClient client;
+        private int timeoutMs;
+        private boolean isBusy;
+        private volatile long freeFromNanos = System.nanoTime();
+
+        NodeLine(Clients clients, Node node, boolean isController, Contact contact) {
+            this.node = node;
+            timeoutMs = contact.extend(FIRST_TIMEOUT_MS);
+            maxTimeoutMs = Math.max(timeoutMs, clients.timeoutMs());
+            settings.add(clients);
+            if (isController && !clients.protocol().equals("PLAINTEXT")) {
+                settings.add(clients.with(Map.of("security.protocol", "PLAINTEXT")));
+            }
+        }
+
+        void adopt(NodeClient connected) {
+            client = connected;
+        }
+
+        boolean isFree() {
+            return !isBusy && System.nanoTime() - freeFromNanos >= 0;
+        }
+
+        /**
+         * The line is busy until the caller has run the resulting action. That does nothing once the line is closed.
+         */
+        CompletableFuture<Runnable> start(Request request, Function<PortState, Runnable> onFailure) {
+            isBusy = true;
+            return CompletableFuture.supplyAsync(() -> send(request, onFailure), thread)
+                    .thenApply(result -> () -> {
+                        isBusy = false;
+                        if (!thread.isShutdown()) {
+                            result.run();
+                        }
+                    });
+        }
+
+        private Runnable send(Request request, Function<PortState, Runnable> onFailure) {
+            PortState state = PortState.SILENT;
+            for (int attempt = 0; attempt < settings.size(); attempt++) {
+                long startNanos = System.nanoTime();
                 try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
-                } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                        found.failures.put(topic, e);
-                    }
+                    client = client == null ? new NodeClient(settings.get(0), node) : client;
+                    return request.send(client, timeoutMs);
+                } catch (NodeClient.Failure e) {
+                    state = state == PortState.REJECTS ? state : e.problem.state();
+                } catch (InterruptedException | RuntimeException closedOrInvalid) {
+                    break;
                 }
-            }
-            return found;
-        }
 
-        private void addTopic(String topic, ConfigEntry setting) {
-            OptionalInt value = valueIn(setting);
-            if (value.isEmpty()) {
-                unreported.add(topic);
-                return;
-            }
-
-            byTopic.put(topic, value.getAsInt());
-            if (setting.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-                inherited.add(topic);
-            }
-        }
-
-        /** Merges a later result for the topics that still exist. If a request has failed, the known value stays. */
-        public MinIsrs updatedWith(MinIsrs later, Set<String> topics) {
-            MinIsrs merged = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
-            for (String topic : topics) {
-                boolean isAbsent =
-                        !byTopic.containsKey(topic) && !failures.containsKey(topic) && !unreported.contains(topic);
-                MinIsrs source = isAbsent || later.byTopic.containsKey(topic) ? later : this;
-                merged.byTopic.compute(topic, (name, none) -> source.byTopic.get(name));
-                merged.failures.compute(topic, (name, none) -> source.failures.get(name));
-                if (source.inherited.contains(topic)) {
-                    merged.inherited.add(topic);
-                } else if (source.unreported.contains(topic)) {
-                    merged.unreported.add(topic);
+                boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
+                timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
+                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+                    break;
                 }
+                closeClient();
+                Collections.rotate(settings, 1);
             }
-            return merged;
+
+            freeFromNanos = System.nanoTime()
+                    + (state == PortState.REJECTS ? BACKOFF_AFTER_REJECTION_NANOS : BACKOFF_AFTER_FAILURE_NANOS);
+            return onFailure.apply(state);
         }
 
-        public boolean hasFailure(Class<? extends Exception> type) {
-            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
-        }
-
-        /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
-        public boolean exceedsReplicasOf(PartitionReplicas partition) {
-            return configuredFor(partition) > partition.replicas().size();
-        }
-
-        /** Queries the brokers' version only if one of the partitions depends on it. */
-        public MinIsrCap queryCap(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
-                throws InterruptedException {
-            for (PartitionReplicas partition : partitions) {
-                if (exceedsReplicasOf(partition) && partition.leader() >= 0) {
-                    return MinIsrCap.query(admin, partition.leader(), timeoutMs);
-                }
+        private void closeClient() {
+            if (client != null) {
+                client.close();
+                client = null;
             }
-            return MinIsrCap.UNKNOWN;
         }
 
-        /** Returns the partition with its effective min ISR. */
-        public PartitionReplicas applyTo(PartitionReplicas partition, MinIsrCap cap) {
-            return partition.withMinIsr(configuredFor(partition), cap);
-        }
-
-        private int configuredFor(PartitionReplicas partition) {
-            return byTopic.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR);
-        }
-
-        private static OptionalInt valueIn(ConfigEntry entry) {
-            boolean isNumber =
-                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
-            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        /** A pending request ends in the background, because a broker may log a broken handshake as a failed login. */
+        void close() {
+            thread.execute(this::closeClient);
+            thread.shutdown();
         }
     }
 
@@ -4150,220 +5243,12 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /**
-     * A partition's leader and replicas, according to the cluster metadata. All commands derive a partition's state
-     * from the rules in this record.
-     *
-     * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
-     * @param replicas the replicas in the order of their assignment
-     * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or,
-     *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
-     * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
-     * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
-     */
-    public record PartitionReplicas(
-            TopicPartition partition,
-            int leader,
-            List<Integer> isr,
-            List<Integer> replicas,
-            List<Integer> eligibleLeaders,
-            int minIsr,
-            List<Integer> adding) {
-        public static final int NO_LEADER_ID = -1;
-
-        /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
-        public static final int UNKNOWN_MIN_ISR = 0;
-
-        /** The metadata includes neither the min ISR nor the reassignments, so the caller adds them. */
-        public static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
-            boolean isLeaderNamed =
-                    partition.leader() != null && !partition.leader().isEmpty();
-            List<Integer> isr = sortedIds(partition.isr());
-
-            return new PartitionReplicas(
-                    new TopicPartition(topic, partition.partition()),
-                    isLeaderNamed ? partition.leader().id() : NO_LEADER_ID,
-                    isr,
-                    ClusterNodes.ids(partition.replicas()),
-                    isr.isEmpty() ? sortedIds(partition.elr()) : isr,
-                    UNKNOWN_MIN_ISR,
-                    List.of());
-        }
-
-        private static List<Integer> sortedIds(List<Node> nodes) {
-            List<Integer> ids = new ArrayList<>();
-            if (nodes != null) {
-                nodes.forEach(node -> ids.add(node.id()));
-            }
-            ids.sort(null);
-            return List.copyOf(ids);
-        }
-
-        public String topic() {
-            return partition.topic();
-        }
-
-        public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
-            int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
-        }
-
-        public PartitionReplicas withAdding(List<Integer> addingReplicas) {
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
-        }
-
-        /** Like Kafka's own tools, this leaves out the replicas that a reassignment is adding. */
-        public int replicationFactor() {
-            return withoutAdding(replicas).size();
-        }
-
-        /** Returns how many of the replicas that {@link #replicationFactor} counts are in the ISR. */
-        public int inSyncCount() {
-            return withoutAdding(isr).size();
-        }
-
-        private List<Integer> withoutAdding(List<Integer> ids) {
-            return adding.isEmpty()
-                    ? ids
-                    : ids.stream().filter(id -> !adding.contains(id)).toList();
-        }
-
-        /** Returns false even if the ISR lacks only a replica that is being added. */
-        public boolean hasFullIsr() {
-            return isr.size() == replicas.size();
-        }
-
-        /**
-         * An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
-         */
-        public boolean isOnline() {
-            return leader >= 0 || isr.size() > 1;
-        }
-
-        /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
-        public List<Integer> liveIsr(Set<Integer> downBrokers) {
-            return downBrokers.isEmpty()
-                    ? isr
-                    : isr.stream().filter(id -> !downBrokers.contains(id)).toList();
-        }
-
-        /**
-         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
-         */
-        public List<Integer> missing(Set<Integer> downBrokers) {
-            List<Integer> liveIsr = liveIsr(downBrokers);
-            return replicas.stream()
-                    .filter(id -> !liveIsr.contains(id))
-                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
-                    .sorted()
-                    .toList();
-        }
-
-        /**
-         * Returns the partition's state while the given brokers are down.
-         *
-         * @param canElectLeader whether an active controller is available to replace a dead leader
-         */
-        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!hasLeader(downBrokers, canElectLeader)) {
-                return PartitionState.NO_LEADER;
-            }
-
-            int liveCount = liveIsr(downBrokers).size();
-            if (liveCount < minIsr) {
-                return PartitionState.UNDER_MIN_ISR;
-            }
-            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
-                return PartitionState.HEALTHY;
-            }
-            if (liveCount == 1) {
-                return PartitionState.ONE_COPY_LEFT;
-            }
-            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
-        }
-
-        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!canElectLeader) {
-                return leader >= 0 && !downBrokers.contains(leader);
-            }
-            return isOnline() && !liveIsr(downBrokers).isEmpty();
-        }
-    }
-
-    /**
-     * The replication states of a partition, with the most severe first. Their names appear in the output and events.
-     */
-    public enum PartitionState {
-        NO_LEADER,
-        UNDER_MIN_ISR,
-        ONE_COPY_LEFT,
-        AT_MIN_ISR,
-        UNDER_REPLICATED,
-        HEALTHY;
-
-        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
-        public boolean blocksWrites() {
-            return this == NO_LEADER || this == UNDER_MIN_ISR;
-        }
-
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
-        /** Returns the name used in events, such as "no-leader". */
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
     /** Builds the parts of messages that must stay short, however large the cluster is. */
     public static final class Phrases {
         /** Returns a phrase such as "a, b, c and 7 more". */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
-        }
-    }
-
-    /** The reassignments in progress. In the metadata, a replica that is being added looks like one that has failed. */
-    public record Reassignments(Map<TopicPartition, PartitionReassignment> byPartition) {
-        /** This needs an active controller, and DESCRIBE on the cluster. */
-        public static Reassignments query(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            var options = new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs);
-            return new Reassignments(
-                    admin.listPartitionReassignments(options).reassignments().get());
-        }
-
-        /** Returns the partition with the replicas that are being added. */
-        public PartitionReplicas applyTo(PartitionReplicas partition) {
-            PartitionReassignment reassignment = byPartition.get(partition.partition());
-            return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
-        }
-    }
-
-    /**
-     * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
-     */
-    public record RoundTrip(int ms) {
-        /** A request on a new TCP connection takes two round trips. The rest is a margin. */
-        private static final int PER_REQUEST = 4;
-
-        /** With TLS and SCRAM, a client needs about nine round trips for a bootstrap server, and nine for a broker. */
-        private static final int PER_NEW_CLIENT = 24;
-
-        /** The timeouts for a local cluster already allow for this round trip. */
-        private static final int LOCAL_MS = 10;
-
-        /** Returns the timeout for a probe of a port, or for a request on an open connection. */
-        public int forRequestMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
-        }
-
-        /** Returns the timeout for a request that has to connect and authenticate first. */
-        public int forHandshakeMs(int localTimeoutMs) {
-            return localTimeoutMs + PER_NEW_CLIENT * Math.max(0, ms - LOCAL_MS);
         }
     }
 
@@ -5251,61 +6136,6 @@ public class WatchIsr implements Callable<Integer> {
 
         private static int length(String text) {
             return text.codePointCount(0, text.length());
-        }
-    }
-
-    /** Identifies the voters of a metadata quorum, and checks which of them follow its leader. */
-    public static final class Voters {
-        private static final long MAX_FETCH_AGE_MS = 3_000;
-        private static final long NEVER_FETCHED = -1;
-
-        /** A running node fetches the metadata log twice a second. */
-        private static final long MAX_RUNNING_FETCH_AGE_MS = 1_500;
-
-        /** Returns the voters at their controller ports. Kafka reports these since version 3.9. */
-        public static Map<Integer, Node> endpoints(QuorumInfo quorum) {
-            Map<Integer, Node> voters = new TreeMap<>();
-            quorum.nodes().forEach((id, node) -> {
-                node.endpoints().forEach(listener -> voters.put(id, new Node(id, listener.host(), listener.port())));
-            });
-            return voters;
-        }
-
-        /** Returns the leader and the voters that have recently fetched from it. */
-        public static Set<Integer> followers(QuorumInfo quorum) {
-            return quorum.voters().stream()
-                    .filter(voter -> isRecent(voter.lastFetchTimestamp(), quorum))
-                    .map(voter -> voter.replicaId())
-                    .collect(toCollection(TreeSet::new));
-        }
-
-        /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
-        public static Set<Integer> runningNodes(QuorumInfo quorum) {
-            long oldestMs = leaderTimeMs(quorum) - MAX_RUNNING_FETCH_AGE_MS;
-            return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
-                    .filter(node -> node.lastFetchTimestamp().orElse(Long.MIN_VALUE) >= oldestMs)
-                    .map(node -> node.replicaId())
-                    .collect(toSet());
-        }
-
-        static boolean isRecent(OptionalLong timeMs, QuorumInfo quorum) {
-            return leaderTimeMs(quorum) - timeMs.orElse(NEVER_FETCHED) <= MAX_FETCH_AGE_MS;
-        }
-
-        /** The leader reports its current time as its own last fetch, so this machine's clock doesn't matter. */
-        static long leaderTimeMs(QuorumInfo quorum) {
-            return quorum.voters().stream()
-                    .flatMapToLong(voter -> voter.lastFetchTimestamp().stream())
-                    .reduce(NEVER_FETCHED, Math::max);
-        }
-
-        /**
-         * Returns true if a majority of the voters follows the leader. The leader ID alone doesn't prove this, because
-         * the last surviving node remains the leader for several seconds after the quorum is lost.
-         */
-        public static boolean isFollowed(QuorumInfo quorum) {
-            return quorum.leaderId() >= 0
-                    && followers(quorum).size() * 2 > quorum.voters().size();
         }
     }
 }

@@ -186,7 +186,7 @@ public class Witness implements Callable<Integer> {
 
         // Fail early if the cluster is unreachable.
         Properties clientConfig = common.client();
-        common.clients().usableAddresses();
+        common.requireReachable();
 
         // The script still has to read the log after Ctrl-C, so it needs more time than usual to shut down.
         common.patience = common.options.timeout.multipliedBy(2);

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core/cli into the
+ * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core into the
  * standalone scripts, and regenerates the source lists in scripts/sources and the generated parts of pom.xml.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
@@ -115,9 +115,8 @@ class Format implements Callable<Integer> {
         private final Set<String> now = new TreeSet<>();
 
         Formatted() throws IOException {
-            try (Stream<Path> files = Files.list(SharedCode.ORIGINALS)) {
-                for (Path master : files.sorted().toList())
-                    if (master.toString().endsWith(".java")) masters.append(Files.readString(master));
+            for (Path master : SharedCode.originals().values()) {
+                masters.append(Files.readString(master));
             }
             if (Files.isReadable(FILE)) before.addAll(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
         }

@@ -31,13 +31,17 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * Generates the end of a standalone script. It copies the classes of {@code scripts/lib/core/cli} that the script uses,
+ * Generates the end of a standalone script. It copies the classes of {@code scripts/lib/core} that the script uses,
  * and leaves out their unused members. A use is recognized by name, so the overloads of a method stay together.
  */
 final class SharedCode {
-    static final Path ORIGINALS = Path.of("scripts", "lib", "core", "cli");
+    private static final Path RULES = Path.of("scripts", "lib", "core", "kafka");
+    private static final Path PLUMBING = Path.of("scripts", "lib", "core", "cli");
 
     static final String MARKER =
+            "\n    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----\n";
+
+    private static final String PLUMBING_MARKER =
             "\n    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----\n";
 
     /** The members of this class become members of the script itself. */
@@ -61,30 +65,42 @@ final class SharedCode {
         shared.collectUses(Source.parse(handwritten + "}").type());
 
         StringBuilder script = new StringBuilder(shared.withImports(handwritten));
-        script.append(shared.copied.remove(INLINED).members());
-        shared.copied.values().forEach(original -> script.append(original.asNestedClass()));
+        Original inlined = shared.copied.remove(INLINED);
+        shared.appendClasses(RULES, script);
+        script.append('\n').append(PLUMBING_MARKER).append(inlined.members());
+        shared.appendClasses(PLUMBING, script);
         return script + "\n}\n";
+    }
+
+    /** Returns the files that can be copied, by the names of their classes. */
+    static Map<String, Path> originals() throws IOException {
+        Map<String, Path> originals = new TreeMap<>();
+        try (Stream<Path> files = Stream.concat(Files.list(RULES), Files.list(PLUMBING))) {
+            files.filter(file -> file.toString().endsWith(".java"))
+                    .forEach(file -> originals.put(file.getFileName().toString().replace(".java", ""), file));
+        }
+        return originals;
+    }
+
+    private void appendClasses(Path directory, StringBuilder script) {
+        copied.values().stream()
+                .filter(original -> original.file.startsWith(directory))
+                .forEach(original -> script.append(original.asNestedClass()));
     }
 
     /** Repeats until nothing is added, because each copied member may use further ones. */
     private void collectUses(ClassTree script) throws IOException {
-        List<String> available;
-        try (Stream<Path> files = Files.list(ORIGINALS)) {
-            available = files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".java"))
-                    .map(name -> name.replace(".java", ""))
-                    .toList();
-        }
+        Map<String, Path> available = originals();
 
         used.scan(script, null);
         used.simple.add(INLINED);
         boolean hasGrown = true;
         while (hasGrown) {
             hasGrown = false;
-            for (String name : available) {
+            for (String name : available.keySet()) {
                 if (used.simple.contains(name) && !used.declaredTypes.contains(name)) {
                     if (!copied.containsKey(name)) {
-                        copied.put(name, new Original(name));
+                        copied.put(name, new Original(name, available.get(name)));
                     }
                     hasGrown |= copied.get(name).keepUsedMembers();
                 }
@@ -114,14 +130,16 @@ final class SharedCode {
     /** A class of the library, and those of its members that the script needs. */
     private final class Original {
         private final String name;
+        private final Path file;
         private final Source source;
         private final int bodyStart;
         private final Set<Tree> kept = new HashSet<>();
         private final Names usedInside = new Names();
 
-        Original(String name) throws IOException {
+        Original(String name, Path file) throws IOException {
+            this.file = file;
             this.name = name;
-            source = Source.parse(Files.readString(ORIGINALS.resolve(name + ".java")));
+            source = Source.parse(Files.readString(file));
             bodyStart = source.text().indexOf('{', source.end(source.type().getModifiers())) + 1;
             used.scan(source.type().getModifiers(), null);
         }

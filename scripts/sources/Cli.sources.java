@@ -4,6 +4,7 @@
 //SOURCES ../lib/core/cli/Clients.java
 //SOURCES ../lib/core/cli/ConnectedAdmin.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
+//SOURCES ../lib/core/cli/Contact.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/Daemons.java
 //SOURCES ../lib/core/cli/Endpoint.java
@@ -18,10 +19,10 @@
 //SOURCES ../lib/core/cli/LabCluster.java
 //SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
+//SOURCES ../lib/core/cli/NodeClient.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/ProgramSecrets.java
-//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/cli/Runner.java
 //SOURCES ../lib/core/cli/SecretPlaces.java
 //SOURCES ../lib/core/cli/SecretValue.java
@@ -31,3 +32,5 @@
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
+//SOURCES ../lib/core/kafka/NodeView.java
+//SOURCES ../lib/core/kafka/PortState.java

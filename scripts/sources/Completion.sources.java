@@ -4,8 +4,8 @@
 //SOURCES FailoverMatrix.sources.java
 //SOURCES Dashboard.sources.java
 //SOURCES Witness.sources.java
-//SOURCES Grade.sources.java
 //SOURCES CheckDelivery.sources.java
+//SOURCES Grade.sources.java
 //SOURCES Health.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java

@@ -2,7 +2,6 @@
 //SOURCES Report.sources.java
 //SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
-//SOURCES ../FindController.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java
@@ -10,5 +9,6 @@
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
-//SOURCES ../lib/core/cli/ClusterNodes.java
+//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java

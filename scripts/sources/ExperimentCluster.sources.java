@@ -6,4 +6,4 @@
 //FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ExperimentCluster.java
-//SOURCES ../lib/core/cli/ClusterNodes.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java

@@ -12,10 +12,10 @@
 //SOURCES ../lib/clients/group/OffsetReset.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
-//SOURCES ../lib/core/cli/Acks.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java
 //SOURCES ../lib/experiments/matrix/MatrixAdvice.java

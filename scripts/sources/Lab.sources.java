@@ -18,7 +18,6 @@
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //SOURCES ../CreateTopic.java
-//SOURCES ../FindController.java
 //SOURCES ../PerfTest.java
 //SOURCES ../ResilientConsumer.java
 //SOURCES ../lib/analysis/outage/OutageChart.java
@@ -43,9 +42,9 @@
 //SOURCES ../lib/cluster/runtime/ContainerCluster.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
-//SOURCES ../lib/core/cli/Acks.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java
 //SOURCES ../lib/experiments/engine/RunVerdict.java

@@ -12,4 +12,5 @@
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
+//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/cli/Terminal.java

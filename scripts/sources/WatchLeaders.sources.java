@@ -5,5 +5,6 @@
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/NetworkClients.java
+//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java

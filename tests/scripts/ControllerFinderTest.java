@@ -12,13 +12,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import scripts.FindController.Term;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ClusterNodes;
+import scripts.lib.core.kafka.ClusterNodes;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests the engine of find-controller. Node 2 leads the quorum of the mock brokers in epoch 7. */
 class ControllerFinderTest {
-    private static final int HANG_TIMEOUT_MS = 60_000;
 
     private PlantedBrokers brokers;
 
@@ -33,7 +32,7 @@ class ControllerFinderTest {
     }
 
     private FindController.Finder finder(FindController.Listener listener) throws Exception {
-        return new FindController.Finder(brokers.clients(FindController.Clients::new), HANG_TIMEOUT_MS, listener);
+        return new FindController.Finder(brokers.clients(FindController.Clients::new), listener);
     }
 
     @Test
@@ -41,7 +40,7 @@ class ControllerFinderTest {
         FindController.Result result = finder(new FindController.Listener() {}).find();
 
         var elected = assertInstanceOf(FindController.Elected.class, result);
-        assertEquals(2, elected.quorum().leaderId());
+        assertEquals(2, elected.quorum().leader());
         assertEquals(List.of(1, 2, 3), ClusterNodes.ids(elected.brokers()));
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.embedded.KafkaJvm;
-import scripts.lib.core.cli.Endpoint;
+import support.Ports;
 import support.TestCluster;
 import support.TestOrder;
 import support.TestRun;
@@ -76,7 +76,7 @@ class DedicatedFaultsTest {
             assertEquals(
                     0,
                     new ProcessBuilder("sh", temp + "/start", "" + id).start().waitFor());
-        TestCluster.await("the broker", () -> Endpoint.answers("localhost", broker, 1000));
+        TestCluster.await("the broker", () -> Ports.answers("localhost", broker, 1000));
         try (Admin admin = admin()) {
             TestCluster.await("a topic", () -> isCreated(admin));
         }

@@ -15,7 +15,7 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeFileTest;
 import scripts.lib.cluster.embedded.NodeLog;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.core.cli.Endpoint;
+import support.Ports;
 import support.TestCluster;
 import support.TestEngine;
 
@@ -56,7 +56,7 @@ class DockerFaultsTest {
     }
 
     private static boolean answers(int id) {
-        return Endpoint.answers("localhost", NodeSpec.clientPort(id), 1000);
+        return Ports.answers("localhost", NodeSpec.clientPort(id), 1000);
     }
 
     private static boolean inEveryIsr(int id) throws Exception {

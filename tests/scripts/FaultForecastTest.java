@@ -2,8 +2,6 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -12,10 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -26,9 +22,7 @@ import scripts.KillNode.Effect;
 import scripts.KillNode.ImpactModel.Link;
 import scripts.KillNode.ImpactModel.LinkFaults;
 import scripts.KillNode.Plan;
-import scripts.KillNode.Quorum;
 import scripts.KillNode.Risk;
-import scripts.KillNode.RoundTrip;
 import scripts.KillNode.State;
 import scripts.KillNode.Target;
 import support.PlantedBrokers;
@@ -36,7 +30,7 @@ import support.PlantedBrokers.Kind;
 
 /** Tests the forecast of kill-node. Node 2 is the active controller, and t has three partitions with min ISR 2. */
 class FaultForecastTest {
-    private static final RoundTrip LOCAL = new RoundTrip(0);
+
     private static final byte DYNAMIC_TOPIC_CONFIG = 1;
     private static final short METADATA_VERSION_OF_3_6 = 14;
 
@@ -83,8 +77,8 @@ class FaultForecastTest {
         List<Target> targets =
                 IntStream.of(ids).mapToObj(id -> known.get(id - 1)).toList();
         var fault = new KillNode.Fault(targets.stream().map(Target::name).toList(), KillNode.Mode.KILL, false);
-        var prober = new KillNode.Prober("PLAINTEXT", LOCAL);
-        return new KillNode.Predictor(clients, prober, known, links).predict(fault, targets);
+
+        return new KillNode.Predictor(clients, known, links).predict(fault, targets);
     }
 
     /** Each expected effect is its key, followed by its risk if it has one. */
@@ -186,7 +180,7 @@ class FaultForecastTest {
 
     @Test
     void usesTheLastKnownMetadataIfTheElectionDoesNotEnd() throws Exception {
-        brokers.leaderlessQuorumResponses.set(4);
+        brokers.leaderlessQuorumResponses.set(Integer.MAX_VALUE);
 
         Plan plan = forecast(1);
 
@@ -214,12 +208,10 @@ class FaultForecastTest {
     }
 
     @Test
-    void aMissingPermissionIsNotALostQuorum() {
+    void aMissingPermissionIsNotALostQuorum() throws Exception {
         brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
 
-        var failure = assertThrows(ExecutionException.class, () -> forecast(1));
-
-        assertInstanceOf(ClusterAuthorizationException.class, failure.getCause());
+        assertEffects(forecast(1), "quorum-denied HARM", "partitions");
     }
 
     @Test
@@ -242,18 +234,9 @@ class FaultForecastTest {
     }
 
     private List<String> voterHosts() throws Exception {
-        return Quorum.await(clients, LOCAL, Integer.MAX_VALUE).voters().stream()
-                .map(Node::host)
-                .toList();
-    }
-
-    @Test
-    void aDistantQuorumGetsMoreTimeWithinTheTimeout() {
-        RoundTrip distant = new RoundTrip(500);
-        assertTrue(Quorum.attemptMs(clients, distant) > Quorum.attemptMs(clients, LOCAL));
-
-        setTimeoutMs(700);
-        assertEquals(700, Quorum.attemptMs(clients, distant));
+        try (var observer = KillNode.ClusterObserver.open(clients, KillNode.ClusterObserver.Scope.QUORUM)) {
+            return observer.awaitVoters().voters().stream().map(Node::host).toList();
+        }
     }
 
     @Test

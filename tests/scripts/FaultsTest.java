@@ -15,9 +15,9 @@ import org.junit.jupiter.api.*;
 import scripts.lib.cluster.embedded.NodeFileTest;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.os.OwnFiles;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
 /** Runs find-controller, kill-node and start-node on real nodes, with real signals. */
@@ -353,7 +353,7 @@ class FaultsTest {
         assertEquals(130, child.interrupt(), child.text());
         assertTrue(child.text().contains("Restored node " + id + " (" + NodeSpec.name(id) + ")."), child.text());
         assertTrue(TestCluster.runs(id));
-        TestCluster.await("it answers", () -> Endpoint.answers("localhost", NodeSpec.clientPort(id), 1000));
+        TestCluster.await("it answers", () -> Ports.answers("localhost", NodeSpec.clientPort(id), 1000));
     }
 
     /**
@@ -371,7 +371,7 @@ class FaultsTest {
         assertEquals(130, child.interrupt(), child.text());
         assertTrue(TestCluster.runs(id));
         assertNull(TestCluster.node(id).get("fault"));
-        TestCluster.await("it answers", () -> Endpoint.answers("localhost", NodeSpec.clientPort(id), 1000));
+        TestCluster.await("it answers", () -> Ports.answers("localhost", NodeSpec.clientPort(id), 1000));
     }
 
     // ---- Only the node's own process is signalled ----

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
 import support.OddCluster;
 import support.PlantedBrokers;
 import support.TestCluster;
@@ -262,8 +261,8 @@ class HealthEvidenceTest {
             String[] options = {"-b", "localhost:" + proxy.port(), "--command-config=" + proxy.clientConfig()};
 
             assertOutput(Cli.OK, "The cluster is healthy", TestCluster.run(Health::run, options));
-            TestCluster.await(
-                    "the check of the other commands", () -> Endpoint.answers("localhost", proxy.port(), 1_000, "SSL"));
+            TestCluster.run(WatchIsr::run, TestCluster.with(options, "--until=in-sync"))
+                    .exits(Cli.OK);
         }
     }
 

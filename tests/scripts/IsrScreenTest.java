@@ -72,7 +72,7 @@ class IsrScreenTest {
     @Test
     void frozenMetadataDoesNotContradictTheHeadline() {
         WatchIsr.Snapshot before = PlantedIncident.withOthers(0, NAMES);
-        var lost = new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.now(), false);
+        var lost = new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.now(), false);
         var ports = Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES);
         var now = new WatchIsr.Snapshot(before.ts(), lost, before.brokers(), ports, Set.of(), before.topics());
 

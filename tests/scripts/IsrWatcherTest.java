@@ -57,7 +57,7 @@ class IsrWatcherTest {
 
     @Test
     void aStartingControllerIsNotMistakenForZooKeeper() throws Exception {
-        Set<WatchIsr.Status> seen = new HashSet<>();
+        Set<WatchIsr.QuorumStatus> seen = new HashSet<>();
         watcher.watchUntil(() -> seen.size() > 1, new WatchIsr.Listener() {
             @Override
             public void onSnapshot(Snapshot now) {
@@ -66,7 +66,7 @@ class IsrWatcherTest {
             }
         });
 
-        assertFalse(seen.contains(WatchIsr.Status.ZOOKEEPER), seen.toString());
+        assertFalse(seen.contains(WatchIsr.QuorumStatus.UNSUPPORTED), seen.toString());
     }
 
     @Test
@@ -126,7 +126,8 @@ class IsrWatcherTest {
         brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
 
         assertEquals(
-                WatchIsr.Status.DENIED, await(WatchIsr.Until.IN_SYNC).quorum().status());
+                WatchIsr.QuorumStatus.DENIED,
+                await(WatchIsr.Until.IN_SYNC).quorum().status());
     }
 
     @Test
@@ -135,7 +136,7 @@ class IsrWatcherTest {
         brokers.ignoredQuorumRequests.set(1);
         brokers.isMetadataAdvancing = true;
 
-        assertEquals(WatchIsr.Status.DENIED, watcher.snapshot().quorum().status());
+        assertEquals(WatchIsr.QuorumStatus.DENIED, watcher.snapshot().quorum().status());
     }
 
     @Test
@@ -368,5 +369,18 @@ class IsrWatcherTest {
         assertFalse(text.startsWith("controller 2"), text);
         assertEquals(5, topics.stream().filter(text::contains).count(), text);
         assertTrue(topics.stream().allMatch(json::contains), json);
+    }
+
+    @Test
+    void aRunningWatchOpensNoFurtherConnections() throws Exception {
+        List<Integer> counts = new ArrayList<>();
+        watcher.watchUntil(() -> counts.size() >= 30, new WatchIsr.Listener() {
+            @Override
+            public void onSnapshot(Snapshot now) {
+                counts.add(brokers.connections.get());
+            }
+        });
+
+        assertEquals(counts.get(5), counts.get(29), counts.toString());
     }
 }

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,10 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,20 +64,31 @@ class KillEvidenceTest {
         while (true) {
             Socket client = third.accept();
             connections.add(client);
+            client.setSoTimeout(closesIdleConnections ? 2_000 : 0);
             if (!isPaused) {
                 Socket server = new Socket("localhost", brokers.port());
                 connections.add(server);
                 copy(client, server.getOutputStream());
                 copy(server, client.getOutputStream());
             }
-            if (closesIdleConnections) {
-                CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> Utils.closeQuietly(client, ""));
-            }
         }
     }
 
-    private static void copy(Socket from, OutputStream to) {
-        Daemons.start("copy", new FutureTask<>(() -> from.getInputStream().transferTo(to)));
+    /** A paused node stops responding on its open connections too. */
+    private void copy(Socket from, OutputStream to) {
+        Daemons.start("copy", new FutureTask<>(() -> {
+            byte[] buffer = new byte[8_192];
+            try {
+                for (int length = 0;
+                        length >= 0 && !isPaused;
+                        length = from.getInputStream().read(buffer)) {
+                    to.write(buffer, 0, length);
+                }
+            } catch (SocketTimeoutException idle) {
+                from.close();
+            }
+            return null;
+        }));
     }
 
     private void breakConnections() {
@@ -121,7 +132,10 @@ class KillEvidenceTest {
 
     @Test
     void aRefusedConnectionIsEvidence() throws Exception {
-        assertTrue(isConfirmed(3, TestCluster.PATIENCE, third::close));
+        assertTrue(isConfirmed(3, TestCluster.PATIENCE, () -> {
+            third.close();
+            breakConnections();
+        }));
     }
 
     @Test
@@ -179,5 +193,23 @@ class KillEvidenceTest {
         Map<String, Object> fault = run.exits(Cli.OK).event("fault");
         assertEquals(false, fault.get("confirmed"));
         assertTrue(run.err().contains("Warning: nothing shows yet"), run.err());
+    }
+
+    @Test
+    void aDeniedQuorumBlocksNeitherAStartNorAForcedKill() {
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        String[] options = {
+            "3",
+            "-b",
+            brokers.address(),
+            "--kill-command=touch " + directory + "/killed",
+            "--start-command=touch " + directory + "/started",
+            "--for=1ms"
+        };
+
+        TestCluster.run(KillNode::run, options).exits(Cli.REFUSED);
+        TestCluster.run(KillNode::run, TestCluster.with(options, "--force")).exits(Cli.OK);
+
+        assertEquals(Set.of("killed", "started"), Set.of(directory.toFile().list()));
     }
 }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Interrupts;
+import scripts.lib.core.cli.NodeClient;
 import support.PlantedBrokers;
 import support.Terminal;
 import support.TestCluster;
@@ -183,12 +185,11 @@ class KillNodeTest {
         return new TopicDescription(name, false, partitions);
     }
 
-    private static String partitions(KillNode.Quorum quorum, Set<Integer> dead, int... killed) {
+    private static String partitions(KillNode.ImpactModel quorum, Set<Integer> dead, int... killed) {
         List<TopicDescription> topics = List.of(
                 topic("a", new int[] {1, 1, 2, 3}, new int[] {2, 2, 3, 1}, new int[] {3, 3, 1, 2}),
                 topic("b", new int[] {1, 1}, new int[] {0, 3}));
-        KillNode.ImpactModel before =
-                quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead);
+        KillNode.ImpactModel before = quorum.without(dead);
         KillNode.ImpactModel after =
                 before.without(Arrays.stream(killed).boxed().toList());
         Map<String, Integer> minIsrs = Map.of("a", 2, "b", 1);
@@ -205,20 +206,24 @@ class KillNodeTest {
         return counts;
     }
 
-    private static KillNode.Quorum quorum(int leader, List<Integer> alive, int... voters) {
-        List<Node> targets =
-                Arrays.stream(voters).mapToObj(id -> new Node(id, "h", 1)).toList();
-        return new KillNode.Quorum(targets, alive, leader);
+    private static KillNode.ImpactModel quorum(int leader, List<Integer> alive, int... voters) {
+        return new KillNode.ImpactModel(
+                Arrays.stream(voters).boxed().toList(),
+                alive,
+                leader,
+                Set.of(),
+                Set.of(),
+                KillNode.ImpactModel.LinkFaults.NONE);
     }
 
-    private static KillNode.Quorum combined(int leader) {
+    private static KillNode.ImpactModel combined(int leader) {
         return quorum(leader, List.of(1, 2, 3), 1, 2, 3);
     }
 
     @Test
     void withAQuorumLeftAnotherReplicaInSyncLeads() {
         assertEquals("Of 5 partitions, 0 fall under min ISR and 1 goes offline.", partitions(combined(2), Set.of(), 1));
-        KillNode.Quorum dedicated = quorum(3000, List.of(3000), 3000);
+        KillNode.ImpactModel dedicated = quorum(3000, List.of(3000), 3000);
         assertEquals("Of 5 partitions, 3 fall under min ISR and 0 go offline.", partitions(dedicated, Set.of(3), 2));
     }
 
@@ -233,18 +238,18 @@ class KillNodeTest {
                 partitions(combined(KillNode.ImpactModel.NONE), Set.of(3), 1));
     }
 
-    private static void quorum(KillNode.Quorum quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
-        KillNode.Effect effect = KillNode.Predictor.quorumEffect(
-                quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead));
+    private static void quorum(KillNode.ImpactModel quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
+        KillNode.Effect effect = KillNode.Predictor.quorumEffect(quorum.without(dead));
         assertEquals(sentence, effect.sentence());
         assertEquals(isHarmful, effect.isHarmful());
     }
 
     @Test
     void whatIsUnknownIsSaidToBe() {
-        KillNode.Quorum lost = quorum(KillNode.ImpactModel.NONE, List.of());
+        KillNode.ImpactModel lost = quorum(KillNode.ImpactModel.NONE, List.of());
         quorum(lost, Set.of(101), "The active controller and the voters are unknown.", true);
-        KillNode.Quorum configured = quorum(KillNode.ImpactModel.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
+        KillNode.ImpactModel configured =
+                quorum(KillNode.ImpactModel.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
         quorum(
                 configured,
                 Set.of(3000, 3001),
@@ -257,7 +262,7 @@ class KillNodeTest {
         quorum(combined(1), Set.of(3), "With this fault, 2 of 3 voters remain, so the quorum holds.", false);
         quorum(combined(1), Set.of(2, 3), "With this fault, 1 of 3 voters remains, so the quorum is lost.", true);
         quorum(combined(3), Set.of(3), "With this fault, 2 of 3 voters remain, so the quorum holds.", false);
-        KillNode.Quorum oneSilent = quorum(1, List.of(1, 3), 1, 2, 3);
+        KillNode.ImpactModel oneSilent = quorum(1, List.of(1, 3), 1, 2, 3);
         quorum(oneSilent, Set.of(3), "With this fault, 1 of 3 voters remains, so the quorum is lost.", true);
     }
 
@@ -269,8 +274,9 @@ class KillNodeTest {
 
         endingsByRule.forEach((rule, ending) -> {
             var links = KillNode.ImpactModel.LinkFaults.parse(List.of(rule));
-            KillNode.Effect effect =
-                    KillNode.Predictor.quorumEffect(combined(3).model(links).without(Set.of(3)));
+            KillNode.Effect effect = KillNode.Predictor.quorumEffect(
+                    new KillNode.ImpactModel(List.of(1, 2, 3), List.of(1, 2, 3), 3, Set.of(), Set.of(), links)
+                            .without(Set.of(3)));
 
             assertTrue(effect.isHarmful() && effect.sentence().endsWith(ending), effect.sentence());
         });
@@ -281,11 +287,11 @@ class KillNodeTest {
         String voters = "3000@controller-1:9093,3001@[::1]:9093, 3002@10.0.0.3:9093";
         assertEquals(
                 List.of("3000 controller-1 9093", "3001 ::1 9093", "3002 10.0.0.3 9093"),
-                KillNode.Voters.parseSetting(voters).stream()
+                KillNode.ClusterNodes.parseVoters(voters).stream()
                         .map(voter -> voter.id() + " " + voter.host() + " " + voter.port())
                         .toList());
-        assertEquals(List.of(), KillNode.Voters.parseSetting(""));
-        assertEquals(List.of(), KillNode.Voters.parseSetting(null));
+        assertEquals(List.of(), KillNode.ClusterNodes.parseVoters(""));
+        assertEquals(List.of(), KillNode.ClusterNodes.parseVoters(null));
     }
 
     // ---- Ctrl-C ----
@@ -426,10 +432,9 @@ class KillNodeTest {
     void aKafkaThatDoesNotListANodeIsNotThatNode() throws Exception {
         try (ReachTest.Planted sevenAndEight = new ReachTest.Planted(ReachTest.Kind.LOST)) {
             int port = sevenAndEight.server.getLocalPort();
-            assertTrue(KillNode.External.target(new Node(3, "localhost", port), "broker")
-                    .isGone(new KillNode.Prober("PLAINTEXT", new KillNode.RoundTrip(0))));
-            assertFalse(KillNode.External.target(new Node(7, "localhost", port), "broker")
-                    .isGone(new KillNode.Prober("PLAINTEXT", new KillNode.RoundTrip(0))));
+            var clients = new Clients(new Properties(), TestCluster.PATIENCE, "test");
+            List<Node> nodes = List.of(new Node(3, "localhost", port), new Node(7, "localhost", port));
+            assertEquals(nodes.subList(0, 1), NodeClient.findSilent(clients, nodes, clients.timeoutMs()));
         }
     }
 }

@@ -32,8 +32,8 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.core.cli.Endpoint;
 import support.OwnCluster;
+import support.Ports;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -210,7 +210,7 @@ class LinksTest {
         });
 
         TestCluster.await("the ISR to shrink", () -> isr().size() == 2);
-        assertTrue(Endpoint.answers("localhost", cluster.clientPort(2), 5000), "clients should still reach the node");
+        assertTrue(Ports.answers("localhost", cluster.clientPort(2), 5000), "clients should still reach the node");
         TestCluster.Run status = cluster(dataDir, "status");
         assertTrue(status.out().contains("isolated"), status.out());
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -200,8 +199,8 @@ class NodeChoiceTest {
         brokers.handshakeDelayMs = 60_000;
         setTimeoutMs(50);
 
-        var failure = assertThrows(ExecutionException.class, () -> choose("leader:t-0"));
+        var failure = assertThrows(KillNode.Exit.class, () -> choose("leader:t-0"));
 
-        assertInstanceOf(TimeoutException.class, failure.getCause());
+        assertEquals(KillNode.UNREACHABLE, failure.code);
     }
 }

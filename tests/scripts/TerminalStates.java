@@ -70,7 +70,7 @@ public final class TerminalStates {
                 screen.writesEnd();
                 String since = "2026-11-23T12:00:26.000000Z";
                 WatchIsr.Quorum noQuorum =
-                        new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.parse(since), false);
+                        new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.parse(since), false);
                 screen.seen(snapshot(noQuorum, Map.of(1, WatchIsr.Port.REFUSES, 2, WatchIsr.Port.REFUSES)));
                 return screen;
             }

@@ -51,7 +51,7 @@ class TopicCreatorTest {
 
     private List<ReadyTopic> create(Layout layout, CreateTopic.Listener listener, String... topics) throws Exception {
         var settings = new CreateTopic.Settings(List.of(topics), layout, true, Duration.ofMinutes(1));
-        try (Admin admin = brokers.clients(CreateTopic.Clients::new).admin(Map.of())) {
+        try (var admin = CreateTopic.ConnectedAdmin.open(brokers.clients(CreateTopic.Clients::new))) {
             return new CreateTopic.Creator(admin, brokers.clients(CreateTopic.Clients::new), settings, listener)
                     .create();
         }
@@ -191,10 +191,10 @@ class TopicCreatorTest {
 
         try (var mute = new ReachTest.Planted(ReachTest.Kind.MUTE);
                 Admin silent = Admin.create(Map.<String, Object>of("bootstrap.servers", mute.address()));
-                Admin responding = clients.admin(Map.of())) {
+                var responding = CreateTopic.ConnectedAdmin.open(clients)) {
             InvocationHandler silentUntilThirdAttempt = (proxy, method, args) -> {
                 if (creations.addAndGet(method.getName().equals("createTopics") ? 1 : 0) >= 3) {
-                    return method.invoke(responding, args);
+                    return method.invoke(responding.admin(), args);
                 }
 
                 ((AbstractOptions<?>) args[args.length - 1]).timeoutMs(1);
@@ -203,7 +203,9 @@ class TopicCreatorTest {
             var admin = (Admin) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Admin.class}, silentUntilThirdAttempt);
 
-            List<ReadyTopic> ready = new CreateTopic.Creator(admin, clients, settings, topic -> {}).create();
+            List<ReadyTopic> ready = new CreateTopic.Creator(
+                            new CreateTopic.ConnectedAdmin(admin, responding.contact()), clients, settings, topic -> {})
+                    .create();
 
             assertEquals(Origin.CREATED, ready.get(0).origin());
         }

@@ -89,7 +89,10 @@ class WatchTest {
                     });
             var layout = new CreateTopic.Layout(Optional.of(1), Optional.of((short) 1), List.of(), Map.of());
             var settings = new CreateTopic.Settings(List.of("unanswered"), layout, false, TestCluster.PATIENCE);
-            var ready = new CreateTopic.Creator(forgetful, clients, settings, topic -> {}).create();
+            var contact = CreateTopic.Contact.withBroker(clients);
+            contact.close();
+            var connected = new CreateTopic.ConnectedAdmin(forgetful, contact);
+            var ready = new CreateTopic.Creator(connected, clients, settings, topic -> {}).create();
             assertEquals(2, attempts.get());
             assertEquals(CreateTopic.Origin.UNKNOWN, ready.get(0).origin());
 
@@ -97,7 +100,7 @@ class WatchTest {
             attempts.set(0);
             var defaults = new CreateTopic.Layout(Optional.empty(), Optional.empty(), List.of(), Map.of());
             var again = new CreateTopic.Settings(List.of("unanswered"), defaults, false, TestCluster.PATIENCE);
-            var creator = new CreateTopic.Creator(forgetful, clients, again, topic -> {});
+            var creator = new CreateTopic.Creator(connected, clients, again, topic -> {});
             String refusal =
                     assertThrows(CreateTopic.Exit.class, creator::create).getMessage();
             assertTrue(refusal.contains("the partition count is 1 instead of 8"), refusal);

@@ -19,7 +19,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoters;
 import scripts.lib.cluster.embedded.KafkaJvm;
-import scripts.lib.core.cli.Endpoint;
 
 /**
  * A cluster that differs from the lab's, on its own loopback ports: dedicated controllers, or one node with listeners
@@ -166,7 +165,7 @@ public class OddCluster implements AutoCloseable {
     private void awaitAnswer(String name) throws Exception {
         int port = ports.get(name);
         try {
-            TestCluster.await(name, () -> Endpoint.answers(LOOPBACK, port, 1000));
+            TestCluster.await(name, () -> Ports.answers(LOOPBACK, port, 1000));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; errors and ends of the logs:\n" + logs(), e);
         }

@@ -11,16 +11,16 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.WatchIsr;
+import scripts.WatchIsr.QuorumSample;
+import scripts.WatchIsr.QuorumSample.Replica;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
+import scripts.lib.core.kafka.ClusterNodes;
 
 /**
  * What the page shows of the running cluster: what watch-isr sees, and beside it each node's process or container and
@@ -36,7 +36,7 @@ public final class ClusterView {
     private TopicDetails topicDetails = TopicDetails.UNKNOWN;
     private Object metadata;
     private long metadataNanos;
-    private QuorumInfo quorum;
+    private QuorumSample quorum;
     private Instant quorumAt = Instant.EPOCH;
 
     public synchronized void nodes(String runtime, List<KillNode.Target> nodes) {
@@ -49,7 +49,7 @@ public final class ClusterView {
         topicDetails = details;
     }
 
-    public synchronized void voters(QuorumInfo quorum) {
+    public synchronized void voters(QuorumSample quorum) {
         this.quorum = quorum;
         quorumAt = Instant.now();
     }
@@ -79,11 +79,11 @@ public final class ClusterView {
 
     /** Returns the cluster as the page gets it. */
     public synchronized Map<String, Object> forPage(WatchIsr.Snapshot seen) {
-        Map<Integer, ReplicaState> voters = quorum == null
+        Map<Integer, Replica> voters = quorum == null
                 ? Map.of()
-                : quorum.voters().stream().collect(Collectors.toMap(ReplicaState::replicaId, voter -> voter));
+                : quorum.voters().stream().collect(Collectors.toMap(Replica::id, voter -> voter));
         boolean isFresh = Duration.between(quorumAt, Instant.now()).compareTo(FRESH) < 0;
-        ReplicaState leader = isFresh ? voters.get(quorum.leaderId()) : null;
+        Replica leader = isFresh ? voters.get(quorum.leader()) : null;
         List<Map<String, Object>> nodes = new ArrayList<>();
         seen.nodes().forEach((id, port) -> {
             Map<String, Object> node = node(id, seen);
@@ -119,7 +119,7 @@ public final class ClusterView {
     }
 
     /** Adds a voter's role and, while there is a leader, how far it is behind. */
-    private static void addVoter(Map<String, Object> node, ReplicaState voter, ReplicaState leader) {
+    private static void addVoter(Map<String, Object> node, Replica voter, Replica leader) {
         if (voter == null) {
             node.put("voter", null);
             return;
@@ -128,31 +128,26 @@ public final class ClusterView {
             node.put("voter", "voter");
             return;
         }
-        node.put("voter", voter.replicaId() == leader.replicaId() ? "leader" : "follower");
+        node.put("voter", voter.id() == leader.id() ? "leader" : "follower");
         // The leader reports the end offset -1 for a voter that hasn't fetched since the election.
         if (voter.logEndOffset() >= 0) {
             node.put("lag", Math.max(0, leader.logEndOffset() - voter.logEndOffset()));
         }
-        if (voter.lastFetchTimestamp().isPresent()
-                && leader.lastFetchTimestamp().isPresent()) {
-            long behindMs = leader.lastFetchTimestamp().getAsLong()
-                    - voter.lastFetchTimestamp().getAsLong();
+        if (voter.lastFetchMs() >= 0 && leader.lastFetchMs() >= 0) {
+            long behindMs = leader.lastFetchMs() - voter.lastFetchMs();
             node.put("silentMs", Math.max(0, behindMs) / 1_000 * 1_000);
         }
     }
 
-    /** A majority of the voters has to answer: ports show that at once, frozen metadata only seconds later. */
     private static void addQuorum(Map<String, Object> cluster, WatchIsr.Snapshot seen, Set<Integer> voters) {
         long answering = voters.stream()
                 .filter(id -> seen.nodes().get(id) == WatchIsr.Port.ANSWERS)
                 .count();
-        boolean hasNoMajority = seen.quorum().isLeaderless() && answering * 2 <= voters.size();
-        boolean isLost = !seen.alive() || hasNoMajority;
-        boolean isFrozen = isLost && seen.quorum().isLeaderless();
+        boolean isLost = !seen.alive();
         cluster.put("voters", voters.size());
         cluster.put("answering", answering);
         cluster.put("lost", isLost);
-        cluster.put("frozenSince", isFrozen ? Output.timestamp(seen.quorum().since()) : null);
-        cluster.put("frozenBefore", isFrozen && seen.quorum().mayBeEarlier());
+        cluster.put("frozenSince", isLost ? Output.timestamp(seen.quorum().since()) : null);
+        cluster.put("frozenBefore", isLost && seen.quorum().mayBeEarlier());
     }
 }

@@ -4,11 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
-import scripts.FindController;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
@@ -18,8 +14,6 @@ import scripts.lib.core.cli.RoundTrip;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
-    private static final int QUORUM_TIMEOUT_MS = 1_500;
-    private static final long QUORUM_POLL_INTERVAL_MS = 500;
     private static final int TOPIC_TIMEOUT_MS = 5_000;
     private static final long TOPIC_POLL_INTERVAL_MS = 2_000;
     private static final long REPUBLISH_INTERVAL_NANOS = 1_000_000_000L;
@@ -105,13 +99,12 @@ public final class LiveCluster {
         }
 
         // Like the pause, the timeout grows by a millisecond for each partition.
-        String addresses = clients.usableAddresses();
-        int timeoutMs = clients.measureRoundTrip()
+        int timeoutMs = RoundTrip.measure(clients)
                 .forHandshakeMs(TOPIC_TIMEOUT_MS + first.total().partitions());
-        try (Admin admin = clients.adminAt("bootstrap.servers", addresses, timeoutMs)) {
+        try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(Duration.ofMillis(timeoutMs)))) {
             for (WatchIsr.Snapshot seen = first; hasSameNodes(seen, first); seen = latest) {
                 var leaders = ClusterOverview.respondingLeaders(seen);
-                view.topicDetails(TopicDetails.fetch(admin, leaders));
+                view.topicDetails(TopicDetails.fetch(client.admin(), leaders));
 
                 // The requests cost a large cluster more, so the pause grows by a millisecond for each partition.
                 Thread.sleep(TOPIC_POLL_INTERVAL_MS + leaders.size());
@@ -126,17 +119,7 @@ public final class LiveCluster {
         return one.nodes().equals(other.nodes()) && one.brokers().equals(other.brokers());
     }
 
-    /** Polls the state of the voters, and returns when the quorum is lost. */
-    public void watchVoters(Clients clients) throws Exception {
-        RoundTrip roundTrip = clients.measureRoundTrip();
-        int timeoutMs = roundTrip.forRequestMs(QUORUM_TIMEOUT_MS);
-        try (ConnectedAdmin client = clients.connectAdmin(roundTrip)) {
-            Optional<QuorumInfo> quorum = FindController.Finder.describeQuorum(client.admin(), timeoutMs);
-            while (quorum.isPresent()) {
-                view.voters(quorum.get());
-                Thread.sleep(QUORUM_POLL_INTERVAL_MS);
-                quorum = FindController.Finder.describeQuorum(client.admin(), timeoutMs);
-            }
-        }
+    public void updateVoters(WatchIsr.QuorumSample quorum) {
+        view.voters(quorum);
     }
 }

@@ -7,8 +7,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.Contact;
+import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.kafka.PortState;
 
 /**
  * Looks at where partitions end whose acknowledged offsets could not all be reached: twice, since a high watermark that
@@ -51,7 +53,7 @@ final class LogEnds {
                             replicas.put(partition, info.isr());
                         }
                     });
-        } catch (ExecutionException | ApiException notAnswered) {
+        } catch (ExecutionException | ApiException | Contact.Unreachable notAnswered) {
             return Map.of();
         }
         return ReplicaEnds.fetch(replicas, clientSettings, responseTimeoutMs());
@@ -111,15 +113,14 @@ final class LogEnds {
 
     private int responseTimeoutMs() throws InterruptedException {
         if (roundTrip == null) {
-            roundTrip = clients.measureRoundTrip();
+            roundTrip = RoundTrip.measure(clients);
         }
         return roundTrip.forHandshakeMs(ANSWER_TIMEOUT_MS);
     }
 
     private boolean answers(Node node) {
         return !node.isEmpty()
-                && Endpoint.answers(
-                        node.host(), node.port(), roundTrip.forRequestMs(NODE_TIMEOUT_MS), clients.protocol());
+                && NodeClient.check(clients, node, roundTrip.forHandshakeMs(NODE_TIMEOUT_MS)) == PortState.RESPONDS;
     }
 
     /**

@@ -3,15 +3,18 @@ package scripts.lib.cluster.embedded;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
+import org.apache.kafka.common.Node;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.PortOwner;
 
 /** The table of 'cluster status': each node and its process. */
 public final class ClusterStatus {
+    private static final int RESPONSE_TIMEOUT_MS = 4_000;
+
     private final LocalCluster cluster;
     private final Cli.Common common;
 
@@ -51,12 +54,15 @@ public final class ClusterStatus {
         if (!common.json) common.out.print(TextTable.of(rows));
     }
 
-    private static String stateOf(LocalNode running) {
+    private String stateOf(LocalNode running) {
         String mode = running.fault().map(fault -> "" + fault.get("mode")).orElse("");
         if (mode.equals("disconnect")) return "disconnected";
         if (mode.equals("isolate")) return "isolated";
         if (!LocalNode.isOpen(running.port)) return "starting";
-        return Endpoint.answers("127.0.0.1", running.port, 1500) ? "up" : "paused";
+
+        cluster.connect(common);
+        Node port = new Node(-1, "localhost", running.port);
+        return NodeClient.check(common.clients(), port, RESPONSE_TIMEOUT_MS).hasFailed() ? "paused" : "up";
     }
 
     /** Emits the state of a node. Returns its row of the table. */

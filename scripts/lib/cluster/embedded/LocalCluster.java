@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.os.OwnFiles;
@@ -329,7 +330,7 @@ public final class LocalCluster {
     /** Returns a client of its administrator. */
     Admin admin(Cli.Common common, Duration timeout) throws IOException {
         connect(common);
-        return common.admin("default.api.timeout.ms", timeout.toMillis());
+        return ConnectedAdmin.open(common.clients().withTimeout(timeout)).admin();
     }
 
     /** Returns how much there is in the nodes' folders, such as "3.1 GB". */

@@ -2,9 +2,10 @@ package scripts.lib.cluster.health;
 
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
+import scripts.lib.core.kafka.PortState;
 
 /** A registered broker, and how it responded to a probe of its advertised address. */
-record BrokerStatus(Node node, BrokerProbe.Response response) {
+record BrokerStatus(Node node, PortState response) {
     int id() {
         return node.id();
     }
@@ -14,16 +15,10 @@ record BrokerStatus(Node node, BrokerProbe.Response response) {
     }
 
     boolean responds() {
-        return response == BrokerProbe.Response.RESPONDS;
+        return response == PortState.RESPONDS;
     }
 
     boolean isPortOpen() {
-        return response != BrokerProbe.Response.CLOSED && response != BrokerProbe.Response.NO_ROUTE;
-    }
-
-    /** Returns true if a client may choose this broker for a request, and then wait until the request times out. */
-    boolean delaysClients() {
-        boolean hangs = response == BrokerProbe.Response.SILENT || response == BrokerProbe.Response.NO_ROUTE;
-        return hangs && !node.isFenced();
+        return response.acceptsConnections();
     }
 }

@@ -7,12 +7,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
-import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ImpactModel;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
-import scripts.lib.core.cli.PartitionReplicas;
-import scripts.lib.core.cli.PartitionState;
+import scripts.lib.core.kafka.AffectedPartition;
+import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PartitionState;
 
 /**
  * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.

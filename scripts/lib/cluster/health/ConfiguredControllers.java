@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.kafka.ClusterNodes;
 
 /**
  * Checks the controller addresses in a broker's configuration. This is the fallback for a lost dynamic quorum whose
@@ -61,9 +62,9 @@ final class ConfiguredControllers {
         return Optional.empty();
     }
 
-    /** This doesn't authenticate, because the controllers may not accept the credentials for the brokers. */
+    /** A rejection counts too, because the controllers may not accept the credentials for the brokers. */
     private boolean responds(Node node) {
-        String protocol = connection.common().protocol();
-        return Endpoint.answers(node.host(), node.port(), connection.requestTimeoutMs(), protocol);
+        return !NodeClient.check(connection.common().clients(), node, connection.requestTimeoutMs())
+                .hasFailed();
     }
 }

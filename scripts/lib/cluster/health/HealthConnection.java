@@ -1,28 +1,24 @@
 package scripts.lib.cluster.health;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.Contact;
 import scripts.lib.core.cli.Endpoint;
 
 /**
  * Creates the clients of a health check, with timeouts that suit the cluster.
  *
  * <p>A paused broker and a distant one both respond late. To tell them apart, this class first measures how long the
- * fastest broker takes to connect, authenticate and respond. That time also reflects the load on this machine. A broker
+ * first broker takes to connect, authenticate and respond. That time also reflects the load on this machine. A broker
  * counts as silent after a multiple of that time, or after a tenth of {@code --timeout} if that is longer.
  *
- * @param addresses the bootstrap addresses that can be used
- * @param firstResponse the time that the fastest broker took
+ * @param addresses the address of a broker that has responded
+ * @param firstResponse the time that the first broker took
  */
 record HealthConnection(Cli.Common common, String addresses, Duration firstResponse) {
     private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
@@ -33,27 +29,8 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
     /** After a timeout, the client avoids the broker for this long and uses another one. */
     private static final int RECONNECT_BACKOFF_MS = 3_000;
 
-    /** @throws Cli.Exit if no broker responds within {@code --timeout} */
-    static HealthConnection open(Cli.Common common, ExecutorService executor) throws InterruptedException {
-        String addresses = common.clients().usableAddresses(Endpoint.SILENT);
-        BrokerProbe probe = new BrokerProbe(common.client(), toMillis(common.options.timeout));
-
-        List<Callable<Duration>> attempts = new ArrayList<>();
-        for (Node node : Endpoint.parse(addresses)) {
-            attempts.add(() -> {
-                long startNanos = System.nanoTime();
-                probe.requestClusterId(node);
-                return Duration.ofNanos(System.nanoTime() - startNanos);
-            });
-        }
-
-        try {
-            return new HealthConnection(common, addresses, executor.invokeAny(attempts));
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException
-                    ? common.exit(e)
-                    : common.unreachable(Endpoint.SILENT.problem());
-        }
+    static HealthConnection of(Cli.Common common, Contact contact) {
+        return new HealthConnection(common, Endpoint.address(contact.node()), Duration.ofMillis(contact.handshakeMs()));
     }
 
     /** Returns how long one node may take to respond. */
@@ -76,10 +53,6 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
     /** Returns how long to watch a quorum that keeps electing new leaders. An undisturbed observation ends sooner. */
     Duration observationLimit() {
         return Collections.max(List.of(common.options.timeout, MIN_OBSERVATION_LIMIT));
-    }
-
-    BrokerProbe probe() {
-        return new BrokerProbe(common.client(), requestTimeoutMs());
     }
 
     /** The caller closes the client. */

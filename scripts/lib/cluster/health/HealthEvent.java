@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.kafka.AffectedPartition;
 
 /** Builds the {@code health} event. Unlike the text output, the event lists every unhealthy node and partition. */
 public final class HealthEvent {

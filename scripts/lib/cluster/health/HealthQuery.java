@@ -16,8 +16,11 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClusterObserver;
+import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.MinIsrCap;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.PortState;
 
 /**
  * Queries a cluster's quorum, brokers and partitions, and combines the results. Once the brokers are listed, a failed
@@ -44,10 +47,12 @@ public final class HealthQuery {
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
     public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
-        try {
-            HealthConnection connection = HealthConnection.open(common, executor);
+        try (ClusterObserver observer = ClusterObserver.open(common.clients(), ClusterObserver.Scope.QUORUM)) {
+            HealthConnection connection = HealthConnection.of(common, observer.contact);
             Admin admin = connection.newAdmin();
-            try (QuorumQuery quorumQuery = new QuorumQuery(connection)) {
+            try {
+                ConnectedAdmin.turnTo(admin, observer.contact.node(), connection.totalTimeoutMs());
+                QuorumQuery quorumQuery = new QuorumQuery(connection, observer, admin);
                 return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery, dataDir);
             } finally {
                 admin.close(Duration.ZERO);
@@ -60,9 +65,7 @@ public final class HealthQuery {
     private ClusterHealth query(QuorumQuery quorumQuery, Path dataDir) throws Exception {
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
-        int attempts = 1
-                + (int) firstProbes.stream().filter(BrokerStatus::delaysClients).count();
-        QuorumHealth quorum = quorumQuery.run(attempts);
+        QuorumHealth quorum = quorumQuery.run();
         unchecked.addAll(quorumQuery.unchecked());
 
         // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.
@@ -115,7 +118,7 @@ public final class HealthQuery {
         Map<Integer, ControllerPort> ports = new TreeMap<>();
         for (int id : quorum.absentVoters()) {
             quorumQuery.endpointOf(id).ifPresent(node -> {
-                boolean isOpen = connection.probe().connect(node) == BrokerProbe.Response.SILENT;
+                boolean isOpen = Endpoint.knock(node) == PortState.OPEN;
                 ports.put(id, new ControllerPort(Endpoint.address(node), isOpen));
             });
         }

@@ -3,9 +3,9 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.PartitionState;
+import scripts.lib.core.kafka.AffectedPartition;
+import scripts.lib.core.kafka.PartitionState;
 
 /** Formats a cluster's health as text that fits on one screen, regardless of the cluster's size. */
 public final class HealthScreen {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import scripts.lib.core.cli.AffectedPartition;
-import scripts.lib.core.cli.PartitionState;
+import scripts.lib.core.kafka.AffectedPartition;
+import scripts.lib.core.kafka.PartitionState;
 
 /**
  * Summarizes a cluster's health in one line. Problems that affect clients come first, then their causes, and then

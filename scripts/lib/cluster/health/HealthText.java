@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import scripts.lib.core.cli.PartitionState;
+import scripts.lib.core.kafka.PartitionState;
 
 /** Formats the counts and node IDs in the output of the health command. */
 final class HealthText {

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import scripts.lib.cluster.embedded.HiddenFaults;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
 
 /** Reads the link faults of the local cluster. Kafka itself doesn't report whether two followers reach each other. */
 final class LocalLinks {

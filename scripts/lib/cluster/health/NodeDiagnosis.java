@@ -8,13 +8,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
-import scripts.lib.cluster.health.BrokerProbe.Response;
 import scripts.lib.cluster.health.NodeProblem.Kind;
-import scripts.lib.core.cli.PartitionReplicas;
+import scripts.lib.core.kafka.BrokerState;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PortState;
 
 /**
- * Derives the state of each broker and each voter from the evidence. The two roles of a combined node are diagnosed
- * separately. For example, its controller already votes while its broker is still loading logs.
+ * Turns the state of each broker and each voter into a problem with advice. The two roles of a combined node are
+ * diagnosed separately. For example, its controller already votes while its broker is still loading logs.
  */
 final class NodeDiagnosis {
     /**
@@ -80,7 +81,7 @@ final class NodeDiagnosis {
     }
 
     private void diagnoseListedBroker(BrokerStatus broker) {
-        if (broker.response() == Response.REJECTS) {
+        if (broker.response() == PortState.REJECTS) {
             uncertain.add(broker.id());
             unchecked.add(Unchecked.of("broker " + broker.id(), "the TLS handshake or the authentication failed"));
             return;
@@ -94,33 +95,45 @@ final class NodeDiagnosis {
                     Unchecked.of("the current ISRs", "broker " + broker.id() + " may have sent outdated metadata"));
         }
 
-        Optional<Kind> kind;
-        if (broker.node().isFenced()) {
-            kind = Optional.of(diagnoseFenced(broker));
-        } else {
-            kind = broker.responds() ? diagnoseResponsive(broker) : Optional.of(diagnoseUnresponsive(broker));
-        }
-        kind.ifPresent(found -> problems.add(new NodeProblem(found, broker.id(), broker.address())));
-    }
-
-    /** Fencing doesn't prove that a broker is dead. It may be starting, paused, or isolated from the controller. */
-    private Kind diagnoseFenced(BrokerStatus broker) {
-        Progress progress = progressOf(broker.id());
-        if (progress.provesAlive() || (broker.responds() && progress == Progress.UNKNOWN)) {
-            // The broker may have been unfenced since it was listed.
+        BrokerState state = BrokerState.of(broker.node().isFenced(), broker.response(), fetchingOf(broker.id()));
+        if (isUncertain(broker, state)) {
             uncertain.add(broker.id());
         }
 
-        if (broker.responds()) {
-            return Kind.FENCED_BROKER;
+        Optional<Kind> kind = switch (state) {
+            case SERVING -> diagnoseResponsive(broker);
+            case UNREACHABLE -> Optional.of(Kind.UNREACHABLE);
+            case STARTING -> Optional.of(Kind.STARTING_BROKER);
+            case FENCED -> Optional.of(Kind.FENCED_BROKER);
+            case SILENT -> Optional.of(Kind.SILENT_BROKER);
+            case DEAD ->
+                Optional.of(
+                        broker.node().isFenced() && isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER);
+        };
+        kind.ifPresent(found -> problems.add(new NodeProblem(found, broker.id(), broker.address())));
+    }
+
+    private BrokerState.Fetching fetchingOf(int id) {
+        if (progressOf(id).provesAlive()) {
+            return BrokerState.Fetching.YES;
         }
-        if (progress.provesAlive()) {
-            return Kind.STARTING_BROKER;
-        }
-        if (broker.isPortOpen()) {
-            return Kind.SILENT_BROKER;
-        }
-        return isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER;
+
+        boolean hasStopped = progressOf(id) == Progress.SILENT
+                || evidence.quorum().absentVoters().contains(id);
+        return hasStopped ? BrokerState.Fetching.NO : BrokerState.Fetching.UNKNOWN;
+    }
+
+    /** A forecast needs proof that a broker is down. A fenced one may have been unfenced since it was listed. */
+    private boolean isUncertain(BrokerStatus broker, BrokerState state) {
+        boolean mayFetch = progressOf(broker.id()) != Progress.SILENT;
+        return switch (state) {
+            case SERVING -> false;
+            case UNREACHABLE, STARTING, FENCED -> mayFetch;
+            case SILENT, DEAD ->
+                mayFetch
+                        && !broker.node().isFenced()
+                        && !evidence.quorum().downVoters().contains(broker.id());
+        };
     }
 
     /** An isolated broker doesn't know that it is fenced, and it may have supplied the list of brokers. */
@@ -139,25 +152,6 @@ final class NodeDiagnosis {
             return Optional.of(Kind.FENCED_BROKER);
         }
         return isVoter(id) ? Optional.empty() : Optional.of(Kind.ABSENT_BROKER);
-    }
-
-    /** A dead broker is fenced only after its session has expired, and not at all without a quorum. */
-    private Kind diagnoseUnresponsive(BrokerStatus broker) {
-        int id = broker.id();
-        Progress progress = progressOf(id);
-        if (progress.provesAlive()) {
-            // Either the advertised address is wrong, or the node was restarted within its session.
-            uncertain.add(id);
-            return Kind.UNREACHABLE;
-        }
-
-        if (progress != Progress.SILENT && !evidence.quorum().downVoters().contains(id)) {
-            uncertain.add(id);
-        }
-
-        boolean hasStoppedFetching =
-                progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
-        return hasStoppedFetching && !broker.isPortOpen() ? Kind.DEAD_BROKER : Kind.SILENT_BROKER;
     }
 
     /**

@@ -12,10 +12,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import scripts.lib.core.cli.MinIsrCap;
-import scripts.lib.core.cli.MinIsrs;
-import scripts.lib.core.cli.PartitionReplicas;
-import scripts.lib.core.cli.Reassignments;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.MinIsrs;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.Reassignments;
 
 /** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
 final class PartitionQuery {

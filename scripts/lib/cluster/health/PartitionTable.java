@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import scripts.lib.core.cli.AffectedPartition;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.kafka.AffectedPartition;
 
 /**
  * Formats the most severe partition problems as a short table. Partitions with identical columns share a row. If that

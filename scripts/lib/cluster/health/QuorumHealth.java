@@ -2,7 +2,7 @@ package scripts.lib.cluster.health;
 
 import java.util.List;
 import java.util.Map;
-import scripts.lib.cluster.health.BrokerProbe.Response;
+import scripts.lib.core.kafka.PortState;
 
 /**
  * The state of the metadata quorum.
@@ -28,10 +28,10 @@ public record QuorumHealth(
      * @param controllerPorts the result of a connection attempt to each voter whose controller port is known
      */
     static QuorumHealth lost(
-            List<Integer> voters, List<Integer> responsive, Map<Integer, Response> controllerPorts, String message) {
-        boolean canReachControllers = controllerPorts.containsValue(Response.SILENT);
+            List<Integer> voters, List<Integer> responsive, Map<Integer, PortState> controllerPorts, String message) {
+        boolean canReachControllers = controllerPorts.containsValue(PortState.OPEN);
         List<Integer> downVoters = voters.stream()
-                .filter(id -> canReachControllers && controllerPorts.get(id) == Response.CLOSED)
+                .filter(id -> canReachControllers && controllerPorts.get(id) == PortState.CLOSED)
                 .toList();
         return new QuorumHealth(NO_CONTROLLER_ID, voters, responsive, downVoters, message);
     }

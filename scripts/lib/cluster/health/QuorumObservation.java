@@ -1,18 +1,14 @@
 package scripts.lib.cluster.health;
 
 import java.util.List;
-import scripts.lib.cluster.health.QuorumSample.Replica;
+import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.kafka.QuorumSample.Replica;
 
 /**
  * Compares two samples of the quorum from the same leader epoch. One sample can't prove that a node is alive, because
  * a node that has just died still has a recent fetch time.
  */
 record QuorumObservation(QuorumSample first, QuorumSample last) {
-    /**
-     * The active controller holds a fetch for up to 500 ms, and updates the node's times again when it responds. So a
-     * dead node's times can advance for that long.
-     */
-    private static final long HELD_FETCH_MS = 750;
 
     /** This is the default of controller.quorum.fetch.timeout.ms, which Strimzi uses for the same decision. */
     private static final long MAX_LAG_MS = 2_000;
@@ -31,7 +27,7 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
         }
 
         Replica replica = last.replica(node);
-        long provingTimeMs = first.timeMs() + HELD_FETCH_MS;
+        long provingTimeMs = first.timeMs() + QuorumSample.HELD_FETCH_MS;
         boolean hasNewRecords =
                 replica.logEndOffset() > first.replica(first.leader()).logEndOffset();
         boolean isRecent = last.timeMs() - replica.lastCaughtUpMs() < MAX_LAG_MS;
@@ -46,17 +42,17 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
     /** Returns true if watching any longer is unlikely to change the result. */
     boolean isComplete() {
         return durationMs() >= MAX_DURATION_MS
-                || last.replicas().keySet().stream().allMatch(this::isSettled);
+                || last.fetchedSince(QuorumSample.NEVER).stream().allMatch(this::isSettled);
     }
 
     /** Only the voters that are provably alive and caught up count as live. */
     QuorumHealth toHealth() {
         return new QuorumHealth(
-                last.leader(), last.voters(), votersWith(Progress.CAUGHT_UP), votersWith(Progress.SILENT), "");
+                last.leader(), last.voterIds(), votersWith(Progress.CAUGHT_UP), votersWith(Progress.SILENT), "");
     }
 
     private List<Integer> votersWith(Progress progress) {
-        return last.voters().stream().filter(id -> progressOf(id) == progress).toList();
+        return last.voterIds().stream().filter(id -> progressOf(id) == progress).toList();
     }
 
     private boolean isSettled(int node) {

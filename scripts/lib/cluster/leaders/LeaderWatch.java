@@ -72,7 +72,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
     public boolean watch() throws Exception {
-        roundTrip = common.clients().measureRoundTrip();
+        roundTrip = RoundTrip.measure(common.clients());
         try (Admin admin = common.admin();
                 NetworkClient opened = LeaderLink.client(common.client(), roundTrip)) {
             client = opened;

@@ -25,6 +25,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.Contact;
+import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.RoundTrip;
 
 /**
@@ -97,13 +99,16 @@ public class Probe {
      * @throws Cli.Exit of code 10 when the cluster does not even describe itself
      */
     public List<ProbeAnswer> run() throws Exception {
-        String addresses = common.clients().usableAddresses();
-        RoundTrip roundTrip = common.clients().measureRoundTrip();
+        String addresses;
+        try (Contact contact = Contact.withBroker(common.clients())) {
+            addresses = Endpoint.address(contact.node());
+        }
+        RoundTrip roundTrip = RoundTrip.measure(common.clients().with(Map.of("bootstrap.servers", addresses)));
 
         // Each check has new clients, and some also connect to a coordinator or wait for another check.
         Duration timeout = checkTimeout.plusMillis(2L * roundTrip.forHandshakeMs(0));
         clients = new ProbeClients(common, addresses, timeout, this::admin);
-        metadata = new ProbeMetadata(timeout, common.protocol(), roundTrip);
+        metadata = new ProbeMetadata(timeout, common.clients(), roundTrip);
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
                 clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));
@@ -159,7 +164,7 @@ public class Probe {
 
     private void requireDescribed(ProbeAnswer answer) throws IOException {
         if (answer.isOk()) return;
-        common.clients().usableAddresses();
+        common.requireReachable();
         throw common.unreachable(
                 answer.failedWith("AuthenticationException")
                         ? answer.detail()

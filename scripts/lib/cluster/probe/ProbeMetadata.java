@@ -8,9 +8,10 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.cli.RoundTrip;
-import scripts.lib.core.cli.Voters;
+import scripts.lib.core.kafka.QuorumSample;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {
@@ -23,7 +24,7 @@ final class ProbeMetadata {
     record Led(int node, TopicPartition partition) {}
 
     private final Duration timeout;
-    private final String securityProtocol;
+    private final Clients clients;
     private final RoundTrip roundTrip;
     final Set<Integer> silent = new ConcurrentSkipListSet<>();
     private volatile List<Integer> brokers = List.of();
@@ -32,19 +33,17 @@ final class ProbeMetadata {
     private volatile boolean topicsDescribed;
     volatile boolean hasController;
 
-    ProbeMetadata(Duration timeout, String securityProtocol, RoundTrip roundTrip) {
+    ProbeMetadata(Duration timeout, Clients clients, RoundTrip roundTrip) {
         this.roundTrip = roundTrip;
         this.timeout = timeout;
-        this.securityProtocol = securityProtocol;
+        this.clients = clients;
     }
 
     ProbeDetail describeCluster(Admin admin) throws Exception {
         Collection<Node> nodes = admin.describeCluster().nodes().get();
         brokers = nodes.stream().map(Node::id).sorted().toList();
-        int patience = (int) Math.min(timeout.toMillis(), roundTrip.forRequestMs(ALIVE_WITHIN_MS));
-        nodes.parallelStream()
-                .filter(node -> !Endpoint.answers(node.host(), node.port(), patience, securityProtocol))
-                .forEach(node -> silent.add(node.id()));
+        int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(ALIVE_WITHIN_MS));
+        NodeClient.findSilent(clients, nodes, patience).forEach(node -> silent.add(node.id()));
         return new ProbeDetail.Brokers(brokers, List.copyOf(silent));
     }
 
@@ -90,8 +89,8 @@ final class ProbeMetadata {
         DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(patience);
         QuorumInfo quorum = admin.describeMetadataQuorum(options).quorumInfo().get();
         int voters = quorum.voters().size();
-        long followers = Voters.followers(quorum).size();
-        hasController = Voters.isFollowed(quorum);
+        long followers = QuorumSample.ofVoters(quorum).followers().size();
+        hasController = QuorumSample.ofVoters(quorum).isFollowed();
         if (!hasController) throw new LeaderNotAvailableException("no majority follows node " + quorum.leaderId());
         return new ProbeDetail.Quorum(quorum.leaderId(), quorum.leaderEpoch(), followers, voters);
     }

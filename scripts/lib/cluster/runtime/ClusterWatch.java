@@ -53,6 +53,8 @@ public class ClusterWatch {
 
     private final SnapshotHistory history = new SnapshotHistory();
 
+    public volatile Consumer<WatchIsr.QuorumSample> quorumListener = quorum -> {};
+
     private volatile WatchIsr.Watcher isrs;
     private volatile LeaderWatch leaders;
     private volatile WatchIsr.Snapshot snapshot;
@@ -80,6 +82,11 @@ public class ClusterWatch {
             public void onSnapshot(WatchIsr.Snapshot now) {
                 seen(now);
             }
+
+            @Override
+            public void onQuorum(WatchIsr.QuorumSample quorum) {
+                quorumListener.accept(quorum);
+            }
         };
 
         watches.add(background.submit(() -> isrs.watchUntil(() -> false, events)));
@@ -87,7 +94,7 @@ public class ClusterWatch {
         watches.add(background.submit(() -> watchNodes(broken, ended)));
     }
 
-    /** Leaves more CPU time to a step that injects no fault. Each poll opens new connections to every node. */
+    /** Leaves more CPU time to a step that injects no fault. */
     public void pollRarely() {
         if (isrs != null) {
             isrs.setInterval(RELAXED_ISR_INTERVAL);
@@ -218,7 +225,8 @@ public class ClusterWatch {
 
     private boolean isReachable() {
         try {
-            return !cluster.common.clients().usableAddresses().isEmpty();
+            cluster.common.requireReachable();
+            return true;
         } catch (Cli.Exit unreachable) {
             return false;
         }

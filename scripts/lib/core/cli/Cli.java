@@ -31,6 +31,8 @@ public class Cli extends ExitCodes {
     public static class Common extends Output {
         public static final String LAB_NODES = LabCluster.DEFAULT_ADDRESSES;
 
+        private static final String DEFAULT_REQUEST_TIMEOUT_MS = "30000";
+
         /** A pipe, such as one from a shell's process substitution, can be read only once. */
         private static final Map<Path, Properties> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
@@ -217,9 +219,16 @@ public class Cli extends ExitCodes {
             return constructor.create(own.properties(), own.timeout(), own.clusterName());
         }
 
-        /** Returns an admin client. The pairs are names and values of additional properties. */
-        public Admin admin(Object... pairs) {
-            return clients().admin(toMap(pairs));
+        /** An experiment may pause the client's broker later, so a request moves on after Kafka's usual timeout. */
+        public Admin admin() {
+            Clients clients = clients();
+            clients.properties().putIfAbsent("request.timeout.ms", DEFAULT_REQUEST_TIMEOUT_MS);
+            return ConnectedAdmin.open(clients).admin();
+        }
+
+        /** Ends the command with the reason unless a broker responds. */
+        public void requireReachable() {
+            Contact.withBroker(clients()).close();
         }
 
         public Properties client(Object... pairs) {

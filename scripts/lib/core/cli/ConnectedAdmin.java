@@ -5,52 +5,69 @@ package scripts.lib.core.cli;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.function.*;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * An admin client to which a broker has already responded. The client prefers that connection, so the timeout of a
- * request doesn't have to cover a handshake.
+ * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
+ * chooses a random broker, and waits if that one is paused.
  */
-public record ConnectedAdmin(Admin admin) implements AutoCloseable {
-    private static final int NEXT_CLIENT_AFTER_MS = 1_000;
-    private static final int MAX_CLIENTS = 4;
+public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
+    private static final int FIRST_ATTEMPT_MS = 5_000;
 
-    /**
-     * A client chooses a random broker, and a paused broker looks just like a slow handshake. So instead of
-     * aborting a late client, this starts another one beside it, and keeps the first that gets a response.
-     *
-     * @throws ExecutionException if the authentication fails, or if the first client reaches its own timeout
-     */
-    public static ConnectedAdmin race(Supplier<Admin> newClient, RoundTrip roundTrip)
-            throws ExecutionException, InterruptedException {
-        Deque<Admin> racing = new ConcurrentLinkedDeque<>();
-        BlockingQueue<Map.Entry<Admin, Future<?>>> finished = new LinkedBlockingQueue<>();
-        try {
-            while (true) {
-                // The oldest clients stay, because a slow handshake needs all of its time.
-                if (racing.size() == MAX_CLIENTS) {
-                    racing.removeLast().close(Duration.ZERO);
-                }
-
-                Admin client = newClient.get();
-                racing.add(client);
-                var response = client.describeCluster().nodes();
-                response.whenComplete((nodes, error) -> {
-                    if (racing.contains(client)) {
-                        finished.add(Map.entry(client, response));
+    /** The broker may fail just after it has responded, so this starts over until the timeout. */
+    public static ConnectedAdmin open(Clients clients) {
+        long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+        for (int attempt = 1; ; attempt++) {
+            try (Contact contact = Contact.withBroker(clients)) {
+                Admin admin = create(clients, contact.node());
+                try {
+                    turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
+                    return new ConnectedAdmin(admin, contact);
+                } catch (InterruptedException e) {
+                    admin.close(Duration.ZERO);
+                    throw new InterruptException(e);
+                } catch (ExecutionException e) {
+                    admin.close(Duration.ZERO);
+                    if (!(e.getCause() instanceof RetriableException) || System.nanoTime() - deadlineNanos > 0) {
+                        throw Failures.toExit(e, clients.clusterName());
                     }
-                });
-
-                var first = finished.poll(roundTrip.forHandshakeMs(NEXT_CLIENT_AFTER_MS), TimeUnit.MILLISECONDS);
-                if (first != null && racing.contains(first.getKey())) {
-                    first.getValue().get();
-                    racing.remove(first.getKey());
-                    return new ConnectedAdmin(first.getKey());
                 }
             }
-        } finally {
-            racing.forEach(loser -> loser.close(Duration.ZERO));
+        }
+    }
+
+    /**
+     * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
+     */
+    public static Admin create(Clients clients, Node broker) {
+        Properties config = clients.propertiesWith(Map.of(
+                "bootstrap.servers",
+                Endpoint.address(broker),
+                "default.api.timeout.ms",
+                clients.timeoutMs(),
+                "retries",
+                Integer.MAX_VALUE,
+                "metadata.recovery.strategy",
+                "none"));
+
+        // The client rejects a request timeout that exceeds the timeout of the whole call.
+        config.merge(
+                "request.timeout.ms",
+                clients.timeoutMs(),
+                (own, whole) -> Math.min(Integer.parseInt(own.toString().strip()), clients.timeoutMs()));
+        return Clients.create(Admin::create, config);
+    }
+
+    /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
+    public static void turnTo(Admin admin, Node broker, int timeoutMs) throws ExecutionException, InterruptedException {
+        if (broker.id() >= 0) {
+            admin.describeFeatures(
+                            new DescribeFeaturesOptions().nodeId(broker.id()).timeoutMs(timeoutMs))
+                    .featureMetadata()
+                    .get();
         }
     }
 

@@ -25,7 +25,7 @@ public final class Failures {
         } else if (e instanceof AuthorizationException) {
             return new Exit(FAILED, "The cluster denied the request: " + e.getMessage());
         } else if (e instanceof org.apache.kafka.common.errors.TimeoutException) {
-            return unreachable(cluster, Endpoint.SILENT.problem());
+            return unreachable(cluster, Endpoint.SILENT.text());
         } else if (e instanceof ConfigException) {
             return invalidProperties(e);
         } else if (e.getCause() != null) {

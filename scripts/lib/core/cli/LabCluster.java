@@ -4,6 +4,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
+import scripts.lib.core.kafka.PortState;
 
 /** Locates the lab's own cluster, which the commands use unless the user names another. */
 public final class LabCluster {
@@ -11,7 +12,6 @@ public final class LabCluster {
     static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
     private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
     static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
-    private static final int PROBE_TIMEOUT_MS = 1_000;
 
     /**
      * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -58,7 +58,9 @@ public final class LabCluster {
     static boolean isRunning() {
         File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
         return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
-                || CHOSEN_HOME.isEmpty() && Endpoint.anyResponds(Endpoint.parse(DEFAULT_ADDRESSES), PROBE_TIMEOUT_MS);
+                || CHOSEN_HOME.isEmpty()
+                        && Endpoint.parse(DEFAULT_ADDRESSES).stream()
+                                .anyMatch(node -> Endpoint.knock(node) == PortState.OPEN);
     }
 
     private static boolean hasProcess(File directory) {

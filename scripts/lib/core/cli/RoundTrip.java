@@ -1,5 +1,8 @@
 package scripts.lib.core.cli;
 
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+
 /**
  * The time that a cluster needs to respond to a trivial request. It extends the timeouts that suit a local cluster.
  */
@@ -13,7 +16,23 @@ public record RoundTrip(int ms) {
     /** The timeouts for a local cluster already allow for this round trip. */
     private static final int LOCAL_MS = 10;
 
-    /** Returns the timeout for a probe of a port, or for a request on an open connection. */
+    /** The commands that time single requests need this. A single measurement may include a pause of either JVM. */
+    public static RoundTrip measure(Clients clients) throws InterruptedException {
+        try (Contact contact = Contact.withBroker(clients)) {
+            return new RoundTrip(Math.min(responseTimeMs(contact, clients), responseTimeMs(contact, clients)));
+        } catch (NodeClient.Failure hasJustFailed) {
+            return new RoundTrip(0);
+        }
+    }
+
+    private static int responseTimeMs(Contact contact, Clients clients)
+            throws NodeClient.Failure, InterruptedException {
+        long startNanos = System.nanoTime();
+        contact.client().send(new ApiVersionsRequest.Builder(), clients.timeoutMs());
+        return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    /** Returns the timeout for a request on an open connection. */
     public int forRequestMs(int localTimeoutMs) {
         return localTimeoutMs + PER_REQUEST * Math.max(0, ms - LOCAL_MS);
     }

@@ -8,9 +8,19 @@ import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.AuthorizationException;
+import scripts.lib.core.kafka.Acks;
+import scripts.lib.core.kafka.AffectedPartition;
+import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.MinIsrs;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PartitionState;
 
 /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
 public final class StallDiagnosis {
+    /** A notice about the stall is waiting, so the search gets less time than other steps. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
+
     private static final int LOOKUP_MS = 3_000;
     private static final int PROBE_TIMEOUT_MS = 1_000;
     private static final int MAX_NAMES = 8;
@@ -19,6 +29,7 @@ public final class StallDiagnosis {
     private final List<String> topics;
     private final List<Node> brokers = new ArrayList<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
+    private int probeTimeoutMs = PROBE_TIMEOUT_MS;
     private boolean isMinIsrDenied;
 
     private StallDiagnosis(Clients clients, List<String> topics) {
@@ -30,20 +41,18 @@ public final class StallDiagnosis {
     public static String explain(Clients clients, List<String> topics) {
         StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
         try {
-            RoundTrip roundTrip = clients.measureRoundTrip();
-            diagnosis.readMetadata(roundTrip);
-            return diagnosis.describeCause(diagnosis.findSilentAddresses(roundTrip));
+            diagnosis.readMetadata();
+            return diagnosis.describeCause(diagnosis.findSilentAddresses());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "The search for the cause was interrupted.";
         }
     }
 
-    private void readMetadata(RoundTrip roundTrip) throws InterruptedException {
-        int timeoutMs = roundTrip.forHandshakeMs(LOOKUP_MS);
-        Properties properties = clients.propertiesWith(Map.of("retries", Integer.MAX_VALUE));
-        Clients lookup = new Clients(properties, Duration.ofMillis(timeoutMs), clients.clusterName());
-        try (ConnectedAdmin client = lookup.connectAdmin(roundTrip)) {
+    private void readMetadata() throws InterruptedException {
+        try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(CONNECT_TIMEOUT))) {
+            int timeoutMs = client.contact().extend(LOOKUP_MS);
+            probeTimeoutMs = client.contact().extend(PROBE_TIMEOUT_MS);
             Admin admin = client.admin();
             brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
             for (TopicDescription topic :
@@ -61,7 +70,7 @@ public final class StallDiagnosis {
     }
 
     /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
-    private List<String> findSilentAddresses(RoundTrip roundTrip) {
+    private List<String> findSilentAddresses() {
         List<Node> nodes = new ArrayList<>(brokers);
         if (partitions.isEmpty()) {
             nodes.addAll(0, Endpoint.parse(clients.addresses()));
@@ -70,11 +79,9 @@ public final class StallDiagnosis {
                     .noneMatch(partition -> partition.replicas().contains(node.id())));
         }
 
-        String protocol = clients.protocol().endsWith("SSL") ? clients.protocol() : Endpoint.ANY;
-        var found = Endpoint.probeAll(nodes, roundTrip.forRequestMs(PROBE_TIMEOUT_MS), protocol);
-        found.remove(Endpoint.USABLE);
-        return found.values().stream()
-                .flatMap(addresses -> Arrays.stream(addresses.split(",")))
+        return NodeClient.findSilent(clients, nodes, probeTimeoutMs).stream()
+                .map(Endpoint::address)
+                .distinct()
                 .toList();
     }
 

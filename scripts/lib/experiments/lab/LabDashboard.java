@@ -43,18 +43,21 @@ public final class LabDashboard implements Closeable {
         run.planSteps(steps);
     }
 
+    public void showVoters(WatchIsr.QuorumSample quorum) {
+        liveCluster.updateVoters(quorum);
+    }
+
     public void show(WatchIsr.Snapshot snapshot) {
         liveCluster.publish(snapshot);
     }
 
-    /** Polls the processes, the voters and the topics' sizes in the background, because snapshots lack them. */
+    /** Polls the processes and the topics' sizes in the background, because snapshots lack them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
         repeat(background, () -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
         });
         repeat(background, () -> liveCluster.watchTopics(cluster.common.clients()));
-        repeat(background, () -> liveCluster.watchVoters(cluster.common.clients()));
     }
 
     private void repeat(ExecutorService background, LiveCluster.Poll poll) {

@@ -301,6 +301,7 @@ public final class LabRun extends RecordedRun {
         expectSteps(journal.plan, scenario, choice.storedOptions);
         if (dashboard != null) {
             dashboard.watch(cluster, background);
+            rig.watch().quorumListener = dashboard::showVoters;
             dashboard.plan(journal.plan.total());
         }
         SetupReporter.report(journal, scenario, cluster, choice.rate);
@@ -342,8 +343,10 @@ public final class LabRun extends RecordedRun {
         var settings = new CreateTopic.Settings(topics, layout, true, common.options.timeout);
         CreateTopic.Listener progress = topic ->
                 journal.say("topics.topic", topic.name(), topic.partitions().size(), topic.elapsedMs());
-        try (Admin admin = common.admin()) {
-            new CreateTopic.Creator(admin, common.clients(CreateTopic.Clients::new), settings, progress).create();
+        CreateTopic.Clients clients = common.clients(CreateTopic.Clients::new);
+        try (var client = CreateTopic.ConnectedAdmin.open(clients)) {
+            Admin admin = client.admin();
+            new CreateTopic.Creator(client, clients, settings, progress).create();
             SetupReporter.reportTopics(journal, admin, topics);
         }
 

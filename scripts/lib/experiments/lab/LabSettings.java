@@ -4,8 +4,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.BrokerProperties;
-import scripts.lib.core.cli.Acks;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.kafka.Acks;
 
 /** The options that change the Kafka version and the durability settings of an experiment. */
 public final class LabSettings {

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.clients.group.ProcessingMode;
-import scripts.lib.core.cli.Acks;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.kafka.Acks;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import scripts.lib.experiments.workload.ProgramCommand;
 

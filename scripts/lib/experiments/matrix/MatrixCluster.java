@@ -23,7 +23,6 @@ import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.CapturedLogs;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.NamedCluster;
@@ -111,7 +110,7 @@ public final class MatrixCluster {
         if (access.isExternal()) {
             Cli.require(access.killCommand() != null && access.startCommand() != null, words.text("external.commands"));
             KillNode.NodeRuntime external = new NodeControl(access, common).runtime();
-            common.clients().usableAddresses(Endpoint.SILENT);
+            common.requireReachable();
             return Optional.of(external);
         }
 
@@ -120,7 +119,7 @@ public final class MatrixCluster {
                 NamedCluster.findOtherThanLab(common).filter(cluster -> cluster.isTyped() || !isLocalChosen);
         Optional<KillNode.NodeRuntime> running = findRunningLocally();
         if (running.isEmpty() && named.isPresent()) {
-            common.clients().usableAddresses();
+            common.requireReachable();
             throw new Cli.Exit(
                     Cli.REFUSED,
                     named.get().describe() + ", which isn't the local cluster. To inject faults into its nodes, specify"
@@ -173,8 +172,10 @@ public final class MatrixCluster {
             requireTopicDeletion();
         }
 
-        for (KillNode.Target node : runtime.nodes()) {
-            if (node.isGone(KillNode.Prober.of(common.clients(KillNode.Clients::new)))) {
+        List<KillNode.Target> nodes = runtime.nodes();
+        List<KillNode.Target> gone = KillNode.findGone(common.clients(KillNode.Clients::new), nodes);
+        for (KillNode.Target node : nodes) {
+            if (gone.contains(node)) {
                 String state = node.state() == KillNode.State.UNKNOWN ? " isn't responding" : " is " + node.state();
                 throw new Cli.Exit(
                         Cli.REFUSED,
@@ -301,11 +302,13 @@ public final class MatrixCluster {
     // ---- What a run needs ----
 
     /** Creates a topic of three replicas, and waits until it is usable. */
-    void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {
+    void createTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
         var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new CreateTopic.Settings(List.of(topic), layout, false, cluster.patience());
-        new CreateTopic.Creator(admin, cluster.common.clients(CreateTopic.Clients::new), settings, ready -> {})
-                .create();
+        CreateTopic.Clients clients = cluster.common.clients(CreateTopic.Clients::new);
+        try (var client = CreateTopic.ConnectedAdmin.open(clients)) {
+            new CreateTopic.Creator(client, clients, settings, ready -> {}).create();
+        }
     }
 
     /** Returns what a check needs. @param listener gets its findings */

@@ -67,7 +67,7 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
     /** Creates a topic that is deleted at the run's end. */
     void createTopic(String name) throws Exception {
         topics.add(name);
-        cluster.createTopic(admin, name, PARTITIONS, cell.topicConfigs());
+        cluster.createTopic(name, PARTITIONS, cell.topicConfigs());
     }
 
     /** Returns the leader of each partition, in the order of the partitions. */

@@ -83,12 +83,10 @@ final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener
 
     @Override
     public void start() throws Exception {
-        try (Admin admin = cluster.admin()) {
-            for (ProgramResult.Plan plan : plans) {
-                String topic = topics().get(programs.size());
-                cluster.createTopic(admin, topic, PARTITIONS, Map.of("min.insync.replicas", "2"));
-                programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
-            }
+        for (ProgramResult.Plan plan : plans) {
+            String topic = topics().get(programs.size());
+            cluster.createTopic(topic, PARTITIONS, Map.of("min.insync.replicas", "2"));
+            programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
         }
 
         Await.within(STARTUP_TIMEOUT, () -> programs.stream().allMatch(ProgramUnderTest::isReadyForFault));

@@ -17,11 +17,12 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.kafka.PortState;
 
 /** Keeps an experiment from passing if the user's kill or start command has succeeded without an effect. */
 public final class CommandEvidence {
-    private static final int PROBE_TIMEOUT_MS = 1_000;
+    private static final int PROBE_TIMEOUT_MS = 10_000;
     private static final int POLL_INTERVAL_MS = 500;
 
     /** A running voter fetches from the leader several times in this time. */
@@ -102,10 +103,10 @@ public final class CommandEvidence {
         }
 
         Clients clients = cluster.common.clients();
-        int timeoutMs = clients.measureRoundTrip().forRequestMs(PROBE_TIMEOUT_MS);
         starting.values()
-                .removeIf(node -> Endpoint.responds(
-                        new Node(node.id(), node.host(), node.port()), timeoutMs, clients.protocol()));
+                .removeIf(node -> node.port() > 0
+                        && NodeClient.check(clients, new Node(node.id(), node.host(), node.port()), PROBE_TIMEOUT_MS)
+                                == PortState.RESPONDS);
 
         // This machine may be unable to reach a dedicated controller.
         if (!starting.isEmpty()) {

@@ -76,7 +76,7 @@ public final class PowerCut {
         Map<String, FlushPolicy> policies;
         cluster.connect(common);
         Clients clients = common.clients();
-        try (ConnectedAdmin client = clients.connectAdmin(clients.measureRoundTrip())) {
+        try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
             policies = FlushPolicy.ofTopics(client.admin()); // now, since the dead do not answer
         }
         requireOnly(options.onlyTopics, policies.keySet());

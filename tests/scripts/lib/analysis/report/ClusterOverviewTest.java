@@ -24,6 +24,7 @@ import scripts.WatchIsr.Port;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ConnectedAdmin;
 import support.Browser;
 import support.PlantedBrokers;
 import support.PlantedIncident;
@@ -104,7 +105,7 @@ class ClusterOverviewTest {
 
     private static ClusterOverview fetch(PlantedBrokers brokers) throws Exception {
         WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), WatchIsr.Until.IN_SYNC);
-        try (Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
+        try (Admin admin = ConnectedAdmin.open(brokers.clients(Clients::new)).admin()) {
             var leaders = ClusterOverview.respondingLeaders(seen);
             return ClusterOverview.of(seen, Duration.ZERO, TopicDetails.fetch(admin, leaders));
         }

@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.Instant;
 import java.util.*;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.*;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
 import support.Browser;
 import support.PlantedBrokers;
 import support.PlantedEvents;
@@ -288,11 +286,15 @@ class HeadlineTest {
     @Test
     void aVoterThatNeverFetchedHasNoLag() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-                Admin admin = brokers.clients(Clients::new).admin(Map.of())) {
+                var observer = WatchIsr.ClusterObserver.open(
+                        brokers.clients(WatchIsr.Clients::new), WatchIsr.ClusterObserver.Scope.QUORUM)) {
             brokers.lastFetchMs.put(1, -1L);
             WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), any -> true);
             ClusterView view = new ClusterView();
-            view.voters(admin.describeMetadataQuorum().quorumInfo().get());
+            while (observer.poll(1_000).activeQuorum().isEmpty()) {
+                assertFalse(observer.judge().status().isLeaderless());
+            }
+            view.voters(observer.judge().activeQuorum().orElseThrow());
 
             List<?> nodes = (List<?>) view.forPage(seen).get("nodes");
 
@@ -308,7 +310,7 @@ class HeadlineTest {
         Node one = new Node(1, "localhost", 29192);
         WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
                 Cli.timestamp(),
-                new WatchIsr.Quorum(WatchIsr.Status.LOST, -1, -1, Instant.parse(frozenSince), mayBeEarlier),
+                new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.parse(frozenSince), mayBeEarlier),
                 List.of(1, 2, 3),
                 new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES)),
                 Set.of(),

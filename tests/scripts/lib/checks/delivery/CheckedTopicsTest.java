@@ -34,7 +34,7 @@ class CheckedTopicsTest extends LedgerFixture {
         }
 
         @Override
-        public Admin admin(Object... settings) {
+        public Admin admin() {
             if (pressesCtrlC) {
                 throw new InterruptException("Ctrl-C");
             }

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.MinIsrCap;
-import scripts.lib.core.cli.PartitionReplicas;
-import scripts.lib.core.cli.PartitionState;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PartitionState;
 
 /** Tests the output and exit codes of health for synthetic clusters, including large ones. */
 class HealthScreenTest {

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ImpactModel;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
-import scripts.lib.core.cli.PartitionReplicas;
+import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.PartitionReplicas;
 
 /** Checks the forecast for clusters with link faults. Node 3 leads the only partition, and node 1 is next in line. */
 class LinkForecastTest {

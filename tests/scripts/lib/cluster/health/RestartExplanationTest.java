@@ -12,8 +12,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
-import scripts.lib.core.cli.PartitionReplicas;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.PartitionReplicas;
 
 /** Tests that a restart's explanation, exit code and "harmless" field agree with the state of the cluster. */
 class RestartExplanationTest {

@@ -13,31 +13,33 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.cluster.health.BrokerProbe.Response;
-import scripts.lib.cluster.health.QuorumSample.Replica;
-import scripts.lib.core.cli.PartitionReplicas;
+import org.apache.kafka.common.Uuid;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.kafka.QuorumSample.Replica;
 
 /** A random cluster whose true state is known. It produces the evidence that health would see, and simulates stops. */
 final class SimulatedCluster {
     /** The true state of a node, and how it appears from outside. */
     enum State {
-        HEALTHY(true, true, false, Response.RESPONDS),
-        LONG_DEAD(false, false, true, Response.CLOSED),
-        JUST_DIED(false, false, false, Response.CLOSED),
-        JUST_PAUSED(false, false, false, Response.SILENT),
-        JUST_ISOLATED(false, false, false, Response.RESPONDS),
-        LOADING_LOGS(true, false, true, Response.CLOSED),
-        RESTARTED_WITHIN_SESSION(true, false, false, Response.CLOSED),
-        JUST_UNFENCED(true, true, true, Response.RESPONDS),
-        BEHIND_ON_METADATA(false, true, false, Response.RESPONDS),
-        WRONG_ADDRESS(true, true, false, Response.CLOSED);
+        HEALTHY(true, true, false, PortState.RESPONDS),
+        LONG_DEAD(false, false, true, PortState.CLOSED),
+        JUST_DIED(false, false, false, PortState.CLOSED),
+        JUST_PAUSED(false, false, false, PortState.SILENT),
+        JUST_ISOLATED(false, false, false, PortState.RESPONDS),
+        LOADING_LOGS(true, false, true, PortState.CLOSED),
+        RESTARTED_WITHIN_SESSION(true, false, false, PortState.CLOSED),
+        JUST_UNFENCED(true, true, true, PortState.RESPONDS),
+        BEHIND_ON_METADATA(false, true, false, PortState.RESPONDS),
+        WRONG_ADDRESS(true, true, false, PortState.CLOSED);
 
         final boolean votes;
         final boolean serves;
         final boolean isListedAsFenced;
-        final Response response;
+        final PortState response;
 
-        State(boolean votes, boolean serves, boolean isListedAsFenced, Response response) {
+        State(boolean votes, boolean serves, boolean isListedAsFenced, PortState response) {
             this.votes = votes;
             this.serves = serves;
             this.isListedAsFenced = isListedAsFenced;
@@ -142,14 +144,14 @@ final class SimulatedCluster {
 
     /** Like find-controller, this probes a combined node on its broker port. */
     private QuorumHealth withoutController(View view) {
-        Map<Integer, Response> controllerPorts = new TreeMap<>();
+        Map<Integer, PortState> controllerPorts = new TreeMap<>();
         List<Integer> responsive = new ArrayList<>();
         for (int id : voters) {
             State state = states.get(id);
             boolean isOpen = view == View.NO_CONTROLLER && state != State.LONG_DEAD && state != State.JUST_DIED;
-            controllerPorts.put(id, isOpen ? Response.SILENT : Response.CLOSED);
+            controllerPorts.put(id, isOpen ? PortState.OPEN : PortState.CLOSED);
 
-            if (brokers.contains(id) ? state.response == Response.RESPONDS : isOpen && state != State.JUST_PAUSED) {
+            if (brokers.contains(id) ? state.response == PortState.RESPONDS : isOpen && state != State.JUST_PAUSED) {
                 responsive.add(id);
             }
         }
@@ -203,28 +205,33 @@ final class SimulatedCluster {
     }
 
     private QuorumSample sampleAt(long nowMs) {
-        Map<Integer, Replica> replicas = new TreeMap<>();
-        states.keySet().forEach(node -> replicas.put(node, replicaAt(node, nowMs)));
-        return new QuorumSample(controller, 1, voters, replicas);
+        var observers = brokers.stream().filter(node -> !voters.contains(node)).map(node -> replicaAt(node, nowMs));
+        return new QuorumSample(
+                controller,
+                1,
+                logEndAt(nowMs),
+                voters.stream().map(node -> replicaAt(node, nowMs)).toList(),
+                observers.toList(),
+                List.of());
     }
 
     private Replica replicaAt(int node, long nowMs) {
         if (node == controller) {
-            return new Replica(logEndAt(nowMs), nowMs, nowMs);
+            return new Replica(node, Uuid.ZERO_UUID, logEndAt(nowMs), nowMs, nowMs);
         }
 
         long fetchMs = nowMs - (nowMs + node * 37L) % FETCH_WAIT_MS;
         if (states.get(node).votes) {
-            return new Replica(logEndAt(fetchMs), fetchMs, fetchMs);
+            return new Replica(node, Uuid.ZERO_UUID, logEndAt(fetchMs), fetchMs, fetchMs);
         }
         if (states.get(node) == State.BEHIND_ON_METADATA) {
-            return new Replica(0, fetchMs, START_MS - 60_000);
+            return new Replica(node, Uuid.ZERO_UUID, 0, fetchMs, START_MS - 60_000);
         }
 
         // The controller updates the times once more when it responds to the fetch that it was holding.
         long failedMs = failureMs.get(node);
         long updatedMs = nowMs >= failedMs + FETCH_WAIT_MS ? failedMs + FETCH_WAIT_MS : failedMs;
-        return new Replica(logEndAt(failedMs), updatedMs, updatedMs);
+        return new Replica(node, Uuid.ZERO_UUID, logEndAt(failedMs), updatedMs, updatedMs);
     }
 
     private long logEndAt(long timeMs) {

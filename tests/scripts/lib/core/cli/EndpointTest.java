@@ -7,7 +7,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.*;
+import java.time.Duration;
 import java.util.*;
+import java.util.Properties;
 import java.util.concurrent.FutureTask;
 import java.util.stream.*;
 import org.apache.kafka.common.Node;
@@ -17,11 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.FindController;
 import scripts.ReachTest;
+import scripts.lib.core.kafka.PortState;
 import support.TestCluster;
 
 /** Proves that addresses are read as Kafka's clients read them, and that one that is dead hides none that lives. */
 class EndpointTest {
     private static final int HANG_TIMEOUT_MS = 60_000;
+    private static final Clients PLAINTEXT = new Clients(new Properties(), Duration.ofMinutes(1), "test");
 
     /** In the option, the environment and the file, also the blanks of a web page. */
     @Test
@@ -88,9 +92,18 @@ class EndpointTest {
     void anotherProgramAtANodesPortIsNotTheNode() throws Exception {
         for (ReachTest.Kind kind : ReachTest.Kind.values()) {
             try (ReachTest.Planted port = new ReachTest.Planted(kind)) {
-                boolean isKafka = kind != ReachTest.Kind.STRANGE && kind != ReachTest.Kind.MUTE;
                 int timeoutMs = kind == ReachTest.Kind.MUTE ? 300 : HANG_TIMEOUT_MS;
-                assertEquals(isKafka, Endpoint.answers("localhost", port.server.getLocalPort(), timeoutMs), "" + kind);
+                PortState expected = switch (kind) {
+                    case TLS, SASL -> PortState.REJECTS;
+                    case STRANGE -> PortState.CLOSED;
+                    case MUTE -> PortState.SILENT;
+                    case CONTROLLER, LOST, REFUSING -> PortState.RESPONDS;
+                };
+                assertEquals(
+                        expected,
+                        NodeClient.check(
+                                PLAINTEXT, Endpoint.parse(port.address()).get(0), timeoutMs),
+                        "" + kind);
             }
         }
     }
@@ -108,7 +121,7 @@ class EndpointTest {
             nodes.add(new Node(id, "localhost", server.getLocalPort()));
         }
 
-        var obstacles = new FutureTask<>(() -> Endpoint.probeAll(nodes, 10 * HANG_TIMEOUT_MS, "PLAINTEXT"));
+        var obstacles = new FutureTask<>(() -> NodeClient.findSilent(PLAINTEXT, nodes, 10 * HANG_TIMEOUT_MS));
         new Thread(obstacles).start();
         try {
             for (ServerSocket server : servers) {
@@ -123,7 +136,7 @@ class EndpointTest {
             }
         }
 
-        assertEquals(Set.of(Endpoint.SILENT), obstacles.get().keySet());
+        assertEquals(nodes, obstacles.get());
     }
 
     private static void assertStartsWith(String expected, String... args) {

@@ -1,15 +1,17 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import static java.util.stream.Collectors.*;
 
 import java.util.*;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.utils.Utils;
 
 /** Lists the brokers of a cluster, and reads their settings. */
 public final class ClusterNodes {
@@ -58,5 +60,23 @@ public final class ClusterNodes {
             throws ExecutionException, InterruptedException {
         Collection<Node> nodes = admin.describeCluster(options).nodes().get();
         return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+    }
+
+    /**
+     * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
+     * this setting isn't part of the client library.
+     */
+    public static List<Node> parseVoters(String setting) {
+        if (setting == null || !setting.contains("@")) {
+            return List.of();
+        }
+        return Stream.of(setting.split(",")).map(ClusterNodes::parseVoter).toList();
+    }
+
+    /** Parses an entry in the form ID@HOST:PORT. */
+    private static Node parseVoter(String entry) {
+        String[] idAndAddress = entry.strip().split("@", 2);
+        int id = Integer.parseInt(idAndAddress[0]);
+        return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
     }
 }

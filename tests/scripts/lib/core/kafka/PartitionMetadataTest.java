@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
 
 /** Tests how the metadata of a partition with the replicas 2, 0 and 1 is interpreted. */
 class PartitionMetadataTest {

@@ -1,12 +1,12 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import scripts.lib.core.cli.ImpactModel.Link;
-import scripts.lib.core.cli.ImpactModel.LinkFaults;
+import scripts.lib.core.kafka.ImpactModel.Link;
+import scripts.lib.core.kafka.ImpactModel.LinkFaults;
 
 /** Tests which link faults affect a forecast. */
 class ImpactOfLinksTest {

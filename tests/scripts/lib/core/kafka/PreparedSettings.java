@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import java.lang.reflect.Proxy;
 import java.util.Collection;

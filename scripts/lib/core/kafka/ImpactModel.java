@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import java.util.*;
 import java.util.stream.Stream;
@@ -117,7 +117,8 @@ public record ImpactModel(
             return candidates.contains(leader) ? countFollowing(candidates) : 0;
         }
 
-        // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+        // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's
+        // listener.
         if (leader < 0 && isr.size() <= 1) {
             return 0;
         }

@@ -1,6 +1,6 @@
 //DEPS info.picocli:picocli:4.7.7
 
-package scripts.lib.core.cli;
+package scripts.lib.core.kafka;
 
 import picocli.CommandLine;
 

@@ -1,0 +1,368 @@
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+
+package scripts.lib.core.cli;
+
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.function.*;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.*;
+import scripts.lib.core.kafka.ClusterJudge;
+import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.kafka.ClusterState;
+import scripts.lib.core.kafka.NodeView;
+import scripts.lib.core.kafka.Observations;
+import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.kafka.QuorumStatus;
+
+/**
+ * Asks the nodes and the quorum, and records the results for {@link ClusterJudge}. It keeps one connection to each
+ * node. A request for the quorum has another one, because it blocks its connection while there is no controller.
+ */
+public final class ClusterObserver implements AutoCloseable {
+    private static final int AWAIT_INTERVAL_MS = 100;
+
+    /** After this long, the quorum is late, and the ports have to explain why. */
+    private static final int LATE_MS = 1_000;
+
+    /** After this long, another way to the quorum is tried, even if nothing shows that it has a leader. */
+    private static final int DETOUR_MS = 5_000;
+
+    private static final String STATIC_VOTERS = "controller.quorum.voters";
+    private static final String DYNAMIC_VOTERS = "controller.quorum.bootstrap.servers";
+
+    public enum Scope {
+        /** The nodes are asked only if the quorum is late. */
+        QUORUM,
+        ALL_NODES
+    }
+
+    public final Contact contact;
+
+    /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
+    public boolean trustsSilence;
+
+    private final Clients clients;
+    private final Observations seen;
+    private final long startNanos = System.nanoTime();
+    private final Map<Route, NodeLine> lines = new HashMap<>();
+
+    /** The lines' threads leave their results here, so that only the polling thread touches the observations. */
+    private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+
+    private final List<CompletableFuture<?>> round = new ArrayList<>();
+    private Scope scope;
+    private Route quorumRoute;
+    private long quorumAskedMs;
+    private long votersAskedMs = -DETOUR_MS;
+
+    private enum Purpose {
+        PORT,
+        QUORUM,
+        VOTERS
+    }
+
+    private record Route(Purpose purpose, int id, String address, boolean isController) {
+        static Route toBroker(Purpose purpose, Node node) {
+            return new Route(purpose, node.id(), Endpoint.address(node), false);
+        }
+
+        static Route toController(Purpose purpose, Node node) {
+            return new Route(purpose, node.id(), Endpoint.address(node), true);
+        }
+    }
+
+    /** Takes over the contact's connection. */
+    public ClusterObserver(Clients clients, Contact contact, Scope scope) {
+        this.clients = clients;
+        this.contact = contact;
+        this.scope = scope;
+        trustsSilence = LabCluster.isAt(clients.addresses());
+        seen = new Observations(contact.view(), contact.handshakeMs());
+
+        Node first = contact.node();
+        quorumRoute = new Route(
+                Purpose.QUORUM,
+                first.id(),
+                Endpoint.address(first),
+                contact.view().isController());
+        lineOf(quorumRoute).adopt(contact.client());
+    }
+
+    public static ClusterObserver open(Clients clients, Scope scope) {
+        return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+    }
+
+    /** Polls until the state meets the condition or the time is up, and returns the last state. */
+    public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
+        long deadlineMs = nowMs() + timeout.toMillis();
+        while (true) {
+            long nextMs = nowMs() + AWAIT_INTERVAL_MS;
+            ClusterState state = poll(AWAIT_INTERVAL_MS);
+            if (condition.test(state) || nowMs() > deadlineMs) {
+                return state;
+            }
+            TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
+        }
+    }
+
+    /**
+     * Waits until the voters' addresses are known, or until neither the quorum nor a broker's settings reveal them.
+     */
+    public ClusterState awaitVoters() throws InterruptedException {
+        return await(
+                state -> {
+                    boolean areAddressesKnown = state.voters().stream().anyMatch(voter -> !voter.isEmpty());
+                    boolean hasSearched = votersAskedMs >= 0
+                            && lines.entrySet().stream()
+                                    .noneMatch(line -> line.getKey().purpose == Purpose.VOTERS
+                                            && !line.getValue().isFree());
+                    if (state.isConclusive() && !hasSearched) {
+                        askForVoters(state);
+                    }
+                    return areAddressesKnown || (state.isConclusive() && hasSearched);
+                },
+                clients.timeout());
+    }
+
+    /** Sends each request that isn't still pending, and waits up to the given time for those. */
+    public ClusterState poll(long waitMs) throws InterruptedException {
+        ClusterState state = judge();
+        boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+        if (isLate) {
+            scope = Scope.ALL_NODES;
+        }
+
+        // Before version 3.9, the quorum doesn't report the address of a dedicated controller.
+        boolean hasDedicated = !ClusterNodes.ids(state.brokers()).containsAll(ClusterNodes.ids(state.voters()));
+        if (isLate || (scope == Scope.ALL_NODES && hasDedicated && votersAskedMs < 0)) {
+            askForVoters(state);
+        }
+        if (scope == Scope.ALL_NODES) {
+            askNodes(state, isLate);
+        }
+        askQuorum(state);
+
+        try {
+            CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new)).get(waitMs, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+            // The judge sees which requests have no response.
+        }
+        round.clear();
+        return judge();
+    }
+
+    /** Returns the nodes that have closed a connection since the previous call. */
+    public Set<Integer> takeDisconnected() {
+        Set<Integer> ids = new TreeSet<>();
+        lines.forEach((route, line) -> {
+            if (route.purpose == Purpose.PORT && line.takeDisconnect()) {
+                ids.add(route.id);
+            }
+        });
+        return ids;
+    }
+
+    /** Judges the results that have arrived, without sending anything. */
+    public ClusterState judge() {
+        while (!results.isEmpty()) {
+            results.remove().run();
+        }
+        return new ClusterJudge(seen, nowMs(), trustsSilence).judge();
+    }
+
+    /** A controller may reject the credentials for the brokers, so it gets a request only to explain a failure. */
+    private void askNodes(ClusterState state, boolean isLate) {
+        state.brokers().forEach(broker -> askNode(Route.toBroker(Purpose.PORT, broker), this::describeNode));
+        for (Node voter : state.voters()) {
+            PortState latest = seen.latestReaction(voter.id());
+            boolean isLeftAlone = (latest == PortState.OPEN || latest == PortState.REJECTS)
+                    && !isLate
+                    && (state.status() != QuorumStatus.ACTIVE || state.running().contains(voter.id()));
+            if (!voter.isEmpty() && !ClusterNodes.ids(state.brokers()).contains(voter.id()) && !isLeftAlone) {
+                askNode(
+                        Route.toController(Purpose.PORT, voter),
+                        latest.acceptsConnections() ? this::describeNode : this::knock);
+            }
+        }
+    }
+
+    private void askNode(Route route, NodeLine.Request request) {
+        // A node can return with another address.
+        for (Route old : List.copyOf(lines.keySet())) {
+            if (old.purpose == Purpose.PORT && old.id == route.id && !old.equals(route)) {
+                lines.remove(old).close();
+            }
+        }
+
+        NodeLine line = lineOf(route);
+        if (line.isFree()) {
+            seen.onNodeAsked(route.id, nowMs());
+            start(route, request, state -> () -> seen.onNodeReacted(route.id, state));
+        }
+    }
+
+    private Runnable describeNode(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException {
+        NodeView view = client.describe(timeoutMs);
+        long atMs = nowMs();
+        return () -> seen.onNodeResponded(client.node.id(), view, atMs);
+    }
+
+    private Runnable knock(NodeClient client, int timeoutMs) {
+        PortState state = Endpoint.knock(client.node);
+        return () -> seen.onNodeReacted(client.node.id(), state);
+    }
+
+    /**
+     * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
+     * one by one, and the controllers themselves if they seem to have a leader.
+     */
+    private void askQuorum(ClusterState state) {
+        seen.onQuorumAsked(nowMs());
+        List<Route> brokers = state.brokers().stream()
+                .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
+                .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
+                .toList();
+        boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
+        boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
+        boolean hasFailed =
+                state.portOf(quorumRoute.id).hasFailed() || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+        if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
+            quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
+            quorumAskedMs = nowMs();
+        }
+        if (lineOf(quorumRoute).isFree()) {
+            quorumAskedMs = nowMs();
+            askQuorumAt(quorumRoute);
+        }
+
+        boolean mayHaveLeader = state.votersWhosePort(PortState::hasFailed).size() * 2
+                < state.voters().size();
+        if (hasLeader || (mayHaveLeader && state.unansweredMs() > (brokers.isEmpty() ? LATE_MS : DETOUR_MS))) {
+            state.voters().stream()
+                    .filter(voter -> !voter.isEmpty())
+                    .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+        }
+    }
+
+    private void askQuorumAt(Route route) {
+        long askedMs = nowMs();
+        start(route, (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs), state -> () -> {});
+    }
+
+    private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
+            throws NodeClient.Failure, InterruptedException {
+        Set<Errors> errors;
+        try {
+            var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
+            var response = (DescribeQuorumResponse) client.send(new DescribeQuorumRequest.Builder(request), timeoutMs);
+            errors = response.errorCounts().keySet();
+            if (Set.of(Errors.NONE).containsAll(errors)) {
+                QuorumSample sample = QuorumSample.of(response.data());
+                long atMs = nowMs();
+                return () -> {
+                    seen.onQuorumDescribed(sample, askedMs, atMs);
+                    quorumRoute = sample.isFollowed() ? route : quorumRoute;
+                };
+            }
+        } catch (UnsupportedVersionException e) {
+            errors = Set.of(Errors.UNSUPPORTED_VERSION);
+        }
+
+        long atMs = nowMs();
+        Optional<Observations.Reply> reply = replyFor(errors, route);
+        return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+    }
+
+    /**
+     * A controller's own error says little, because it may be a follower, be starting, or see another principal.
+     */
+    private Optional<Observations.Reply> replyFor(Set<Errors> errors, Route route) {
+        if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
+                && route.isController == contact.view().isController()) {
+            return Optional.of(Observations.Reply.DENIED);
+        } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
+            return Optional.of(Observations.Reply.UNSUPPORTED);
+        } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+            return Optional.of(Observations.Reply.NO_LEADER);
+        }
+        return Optional.empty();
+    }
+
+    /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */
+    private void askForVoters(ClusterState state) {
+        boolean isDue = state.voters().stream().allMatch(Node::isEmpty) && nowMs() - votersAskedMs >= DETOUR_MS;
+        if (isDue && !contact.view().isController()) {
+            votersAskedMs = nowMs();
+            start(
+                    Route.toBroker(
+                            Purpose.VOTERS,
+                            state.usableBrokers().stream().findFirst().orElse(contact.node())),
+                    this::readVoterSettings,
+                    port -> () -> {});
+        }
+    }
+
+    private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
+            throws NodeClient.Failure, InterruptedException {
+        var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName(broker.node.idString())
+                .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
+        var request =
+                new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(List.of(resource)));
+
+        Map<String, String> settings = new HashMap<>();
+        for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
+                .data()
+                .results()) {
+            result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
+        }
+
+        List<Node> voters = ClusterNodes.parseVoters(settings.get(STATIC_VOTERS));
+        String servers = Objects.toString(settings.get(DYNAMIC_VOTERS), "");
+        if (!voters.isEmpty() || servers.isBlank()) {
+            return () -> seen.addVoters(voters);
+        }
+        List<Node> controllers = Endpoint.parse(servers);
+        return () -> controllers.forEach(
+                node -> start(Route.toController(Purpose.VOTERS, node), this::listControllers, port -> () -> {}));
+    }
+
+    private Runnable listControllers(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException {
+        NodeView view = client.describe(timeoutMs);
+        return () -> seen.addVoters(
+                view.isController() && view.clusterId().equals(contact.view().clusterId()) ? view.nodes() : List.of());
+    }
+
+    private void start(Route route, NodeLine.Request request, Function<PortState, Runnable> onFailure) {
+        NodeLine line = lineOf(route);
+        if (line.isFree()) {
+            round.add(line.start(request, onFailure).thenAccept(results::add));
+        }
+    }
+
+    private NodeLine lineOf(Route route) {
+        return lines.computeIfAbsent(route, any -> {
+            Node address = Endpoint.parse(route.address).get(0);
+            return new NodeLine(
+                    clients, new Node(route.id, address.host(), address.port()), route.isController, contact);
+        });
+    }
+
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    @Override
+    public void close() {
+        lines.values().forEach(NodeLine::close);
+    }
+}

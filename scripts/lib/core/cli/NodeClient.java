@@ -1,0 +1,231 @@
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+
+package scripts.lib.core.cli;
+
+import java.io.*;
+import java.net.*;
+import java.util.*;
+import java.util.concurrent.*;
+import org.apache.kafka.clients.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+import scripts.lib.core.kafka.NodeView;
+import scripts.lib.core.kafka.PortState;
+
+/**
+ * A lasting connection to one node, through Kafka's own network client with the user's settings. An admin client
+ * can't do this job, because it chooses the node itself. Use it from one thread at a time.
+ */
+public final class NodeClient implements AutoCloseable {
+    private static final String CLIENT_ID = "kraft-lab";
+    private static final int POLL_MS = 100;
+    private static final int NO_IDLE_TIMEOUT = -1;
+    private static final short LISTS_FENCED_BROKERS = 2;
+
+    /** Without a limit, the client would take the first bytes of TLS or HTTP for a size, and run out of memory. */
+    private static final int MAX_RESPONSE_BYTES = 1 << 24;
+
+    /** A proxy without a node behind it closes a connection sooner than this. */
+    private static final long HELD_CONNECTION_NANOS = 900_000_000;
+
+    public final Node node;
+
+    /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
+    public volatile boolean wasDisconnected;
+
+    private final Clients clients;
+    private final NetworkClient network;
+
+    /** A request has got no response. */
+    public static final class Failure extends IOException {
+        public final transient Endpoint.Problem problem;
+
+        Failure(Endpoint.Problem problem) {
+            super(problem.text());
+            this.problem = problem;
+        }
+    }
+
+    public NodeClient(Clients clients, Node node) {
+        this.clients = clients;
+        this.node = node;
+        network = Clients.create(NodeClient::newNetwork, clients.properties());
+    }
+
+    /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
+    private static NetworkClient newNetwork(Properties properties) {
+        var config = new AdminClientConfig(properties);
+        var log = new LogContext();
+        var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+        var selector = new org.apache.kafka.common.network.Selector(
+                MAX_RESPONSE_BYTES,
+                NO_IDLE_TIMEOUT,
+                new Metrics(),
+                Time.SYSTEM,
+                CLIENT_ID,
+                Map.of(),
+                false,
+                channels,
+                log);
+        return new NetworkClient(
+                selector,
+                new ManualMetadataUpdater(),
+                properties.getProperty("client.id", CLIENT_ID),
+                1,
+                0,
+                0,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Integer.MAX_VALUE,
+                config.getLong("socket.connection.setup.timeout.ms"),
+                config.getLong("socket.connection.setup.timeout.max.ms"),
+                Time.SYSTEM,
+                true,
+                new ApiVersions(),
+                log,
+                MetadataRecoveryStrategy.NONE,
+                BootstrapConfiguration.DISABLED,
+                false);
+    }
+
+    /** Asks each node once, in parallel, and returns those on whose ports Kafka doesn't respond in time. */
+    public static List<Node> findSilent(Clients clients, Collection<Node> nodes, int timeoutMs) {
+        Map<Node, CompletableFuture<PortState>> ports = new HashMap<>();
+        for (Node node : nodes) {
+            ports.put(node, CompletableFuture.supplyAsync(() -> check(clients, node, timeoutMs), Daemons.NEW_THREAD));
+        }
+        return nodes.stream()
+                .filter(node -> ports.get(node).join() != PortState.RESPONDS)
+                .toList();
+    }
+
+    /** Asks a node once, on a connection of its own. Another Kafka node on its port doesn't count. */
+    public static PortState check(Clients clients, Node node, int timeoutMs) {
+        try (NodeClient client = new NodeClient(clients, node)) {
+            return client.describe(timeoutMs).mayComeFrom(node.id()) || node.id() < 0
+                    ? PortState.RESPONDS
+                    : PortState.SILENT;
+        } catch (Failure e) {
+            return e.problem.state();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return PortState.UNKNOWN;
+        }
+    }
+
+    /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
+    public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
+        var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+        long offset = apis.data().finalizedFeaturesEpoch();
+        boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+        var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+
+        if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
+            EndpointType type = isController ? EndpointType.CONTROLLER : EndpointType.BROKER;
+            var request =
+                    new DescribeClusterRequestData().setEndpointType(type.id()).setIncludeFencedBrokers(!isController);
+            var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
+            if (cluster.data().errorCode() == 0) {
+                return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+            }
+        }
+        if (isController) {
+            return new NodeView("", offset, List.of(), true);
+        }
+
+        var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        return new NodeView(Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+    }
+
+    private static List<Node> sorted(Map<Integer, Node> nodesById) {
+        return List.copyOf(new TreeMap<>(nodesById).values());
+    }
+
+    /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
+    public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
+            throws Failure, InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
+        // An open connection may have been closed since its last use, so a second one gets a chance.
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            connect(deadlineNanos);
+            long nowMs = Time.SYSTEM.milliseconds();
+            network.send(network.newClientRequest(node.idString(), request, nowMs, true), nowMs);
+
+            List<ClientResponse> responses = List.of();
+            while (responses.isEmpty()) {
+                responses = poll(deadlineNanos);
+            }
+            if (responses.get(0).versionMismatch() != null) {
+                throw responses.get(0).versionMismatch();
+            } else if (responses.get(0).hasResponse()) {
+                return responses.get(0).responseBody();
+            }
+            wasDisconnected = true;
+        }
+
+        // A SASL listener reports its versions to any client, and disconnects at the next request.
+        String protocol = clients.protocol();
+        throw new Failure(
+                protocol.startsWith("SASL")
+                        ? Endpoint.SILENT
+                        : Endpoint.needsProtocol("the broker requires authentication", "SASL_" + protocol));
+    }
+
+    /** With each attempt, the client moves on to the next IP address of the host. */
+    private void connect(long deadlineNanos) throws Failure, InterruptedException {
+        long startNanos = System.nanoTime();
+        int failures = 0;
+        while (!network.ready(node, Time.SYSTEM.milliseconds())) {
+            poll(deadlineNanos);
+            if (network.authenticationException(node) != null) {
+                throw new Failure(new Endpoint.Problem(
+                        PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+            } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
+                boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
+                wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+                throw new Failure(problem);
+            }
+        }
+    }
+
+    private long countAddresses() throws Failure {
+        try {
+            InetAddress[] all = InetAddress.getAllByName(node.host());
+            return Arrays.stream(all)
+                    .filter(address -> address.getClass() == all[0].getClass())
+                    .count();
+        } catch (UnknownHostException e) {
+            throw new Failure(new Endpoint.Problem(PortState.NO_ROUTE, "the host name is unknown"));
+        }
+    }
+
+    private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        } else if (System.nanoTime() - deadlineNanos > 0) {
+            network.close(node.idString());
+            throw new Failure(Endpoint.SILENT);
+        }
+
+        try {
+            return network.poll(POLL_MS, Time.SYSTEM.milliseconds());
+        } catch (RuntimeException invalidResponse) {
+            network.close(node.idString());
+            throw new Failure(Endpoint.explain(node, clients.protocol()));
+        }
+    }
+
+    @Override
+    public void close() {
+        network.close();
+    }
+}

@@ -1,0 +1,119 @@
+package scripts.lib.core.cli;
+
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.function.*;
+import org.apache.kafka.common.Node;
+import scripts.lib.core.kafka.PortState;
+
+/** Sends one request at a time to a node, on its own thread, so that a silent node delays no other. */
+public final class NodeLine {
+    /**
+     * A network fault can leave a connection dead for good, so it is replaced after this long. Each timeout doubles
+     * it.
+     */
+    private static final int FIRST_TIMEOUT_MS = 10_000;
+
+    private static final long BACKOFF_AFTER_FAILURE_NANOS = 200_000_000;
+    private static final long BACKOFF_AFTER_REJECTION_NANOS = 5_000_000_000L;
+
+    /** Returns the action that records its result. */
+    interface Request {
+        Runnable send(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException;
+    }
+
+    private final Node node;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("node-line"));
+
+    /**
+     * A controller's listener often has no security, even if the brokers' listener has. The first entry is in use.
+     */
+    private final List<Clients> settings = new ArrayList<>();
+
+    private final int maxTimeoutMs;
+    private volatile NodeClient client;
+    private int timeoutMs;
+    private boolean isBusy;
+    private volatile long freeFromNanos = System.nanoTime();
+
+    NodeLine(Clients clients, Node node, boolean isController, Contact contact) {
+        this.node = node;
+        timeoutMs = contact.extend(FIRST_TIMEOUT_MS);
+        maxTimeoutMs = Math.max(timeoutMs, clients.timeoutMs());
+        settings.add(clients);
+        if (isController && !clients.protocol().equals("PLAINTEXT")) {
+            settings.add(clients.with(Map.of("security.protocol", "PLAINTEXT")));
+        }
+    }
+
+    void adopt(NodeClient connected) {
+        client = connected;
+    }
+
+    boolean isFree() {
+        return !isBusy && System.nanoTime() - freeFromNanos >= 0;
+    }
+
+    /**
+     * The line is busy until the caller has run the resulting action. That does nothing once the line is closed.
+     */
+    CompletableFuture<Runnable> start(Request request, Function<PortState, Runnable> onFailure) {
+        isBusy = true;
+        return CompletableFuture.supplyAsync(() -> send(request, onFailure), thread)
+                .thenApply(result -> () -> {
+                    isBusy = false;
+                    if (!thread.isShutdown()) {
+                        result.run();
+                    }
+                });
+    }
+
+    private Runnable send(Request request, Function<PortState, Runnable> onFailure) {
+        PortState state = PortState.SILENT;
+        for (int attempt = 0; attempt < settings.size(); attempt++) {
+            long startNanos = System.nanoTime();
+            try {
+                client = client == null ? new NodeClient(settings.get(0), node) : client;
+                return request.send(client, timeoutMs);
+            } catch (NodeClient.Failure e) {
+                state = state == PortState.REJECTS ? state : e.problem.state();
+            } catch (InterruptedException | RuntimeException closedOrInvalid) {
+                break;
+            }
+
+            boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
+            timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
+            if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+                break;
+            }
+            closeClient();
+            Collections.rotate(settings, 1);
+        }
+
+        freeFromNanos = System.nanoTime()
+                + (state == PortState.REJECTS ? BACKOFF_AFTER_REJECTION_NANOS : BACKOFF_AFTER_FAILURE_NANOS);
+        return onFailure.apply(state);
+    }
+
+    boolean takeDisconnect() {
+        NodeClient current = client;
+        boolean wasDisconnected = current != null && current.wasDisconnected;
+        if (wasDisconnected) {
+            current.wasDisconnected = false;
+        }
+        return wasDisconnected;
+    }
+
+    private void closeClient() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+
+    /** A pending request ends in the background, because a broker may log a broken handshake as a failed login. */
+    void close() {
+        thread.execute(this::closeClient);
+        thread.shutdown();
+    }
+}

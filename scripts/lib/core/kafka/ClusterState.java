@@ -1,0 +1,60 @@
+package scripts.lib.core.kafka;
+
+import java.util.*;
+import java.util.function.*;
+import org.apache.kafka.common.Node;
+
+/**
+ * The judged state of the nodes and the quorum at one moment.
+ *
+ * @param unansweredMs how long the quorum has failed to name its leader
+ * @param sample the latest description of a working quorum. It is current only if the status is ACTIVE.
+ * @param voters the known voters at their controller ports. An unknown address is empty.
+ * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
+ * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
+ * @param running the nodes that count as alive, even if this client can't reach them
+ * @param usableBrokers the unfenced brokers that respond with current metadata
+ */
+public record ClusterState(
+        QuorumStatus status,
+        long unansweredMs,
+        Optional<QuorumSample> sample,
+        List<Node> brokers,
+        List<Node> voters,
+        Map<Integer, PortState> ports,
+        Set<Integer> hiddenControllers,
+        Set<Integer> running,
+        List<Node> usableBrokers) {
+
+    public Optional<QuorumSample> activeQuorum() {
+        return sample.filter(any -> status == QuorumStatus.ACTIVE);
+    }
+
+    public PortState portOf(int id) {
+        return ports.getOrDefault(id, PortState.UNKNOWN);
+    }
+
+    public boolean hasTriedAllPorts() {
+        return !ports.containsValue(PortState.UNKNOWN);
+    }
+
+    /** Returns true if the quorum has replied or is lost. Otherwise, it is worth waiting for its leader. */
+    public boolean isConclusive() {
+        return switch (status) {
+            case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
+            case LOST -> hasTriedAllPorts();
+            case ACTIVE, DENIED, UNSUPPORTED -> true;
+        };
+    }
+
+    /** Returns the voters whose ports match. A combined node has its client port, as only that may be reachable. */
+    public List<Node> votersWhosePort(Predicate<PortState> condition) {
+        return voters.stream()
+                .filter(voter -> condition.test(portOf(voter.id())))
+                .map(voter -> brokers.stream()
+                        .filter(broker -> broker.id() == voter.id())
+                        .findAny()
+                        .orElse(voter))
+                .toList();
+    }
+}

@@ -1,0 +1,17 @@
+package scripts.lib.core.kafka;
+
+import java.util.*;
+import org.apache.kafka.common.Node;
+
+/**
+ * One node's own view of its cluster, which it can give without a quorum.
+ *
+ * @param offset the node's position in the metadata log, or -1 if it reports none
+ * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+ */
+public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
+    public boolean mayComeFrom(int id) {
+        return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
+    }
+}

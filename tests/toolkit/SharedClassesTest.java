@@ -1,0 +1,50 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import support.Repository;
+
+/** Lists the classes that are copied into each standalone script, so that adding one is a visible decision. */
+class SharedClassesTest {
+    private static final Pattern NESTED_TYPE = Pattern.compile("(?m)^    public (?:[a-z]+ )+([A-Z][a-z]\\w+)");
+
+    private static final String IN_EVERY_SCRIPT =
+            "Clients ClusterNodes ConnectedAdmin ConnectionOptions Contact ControlCharacters Daemons"
+                    + " Endpoint EventFile Exit Failures HelpLayout InputParser Invocation KafkaSecrets LabCluster"
+                    + " MaskedStream NodeClient NodeView Output PortState Runner SecretValue Secrets"
+                    + " StandardStream TerminalWidth";
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "CreateTopic, Numbers Phrases",
+        "PerfTest, Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
+                + " PartitionReplicas PartitionState Phrases ReleasablePipe StallDiagnosis Terminal",
+        "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
+                + " Observations QuorumSample QuorumStatus",
+        "KillNode, Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap MinIsrs"
+                + " NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState"
+                + " ProgramSecrets QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
+        "WatchIsr, AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
+                + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
+                + " PartitionState Phrases QuorumSample QuorumStatus Reassignments StatusArea",
+        "ResilientProducer, Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"
+                + " OutputQueue PartitionReplicas PartitionState Phrases ReleasablePipe StallDiagnosis"
+    })
+    void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {
+        String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));
+        Set<String> copied = new TreeSet<>();
+        NESTED_TYPE
+                .matcher(source.substring(source.indexOf("// ---- Kafka's rules")))
+                .results()
+                .forEach(type -> copied.add(type.group(1)));
+
+        assertEquals(new TreeSet<>(List.of((IN_EVERY_SCRIPT + " " + further).split(" "))), copied);
+    }
+}

@@ -477,17 +477,20 @@ public class KillNode implements Callable<Integer> {
         }
 
         /**
-         * A controller's port may be behind a firewall, or need other credentials, so only a refusal counts against an
-         * external one. A rejection shows that a node is back only if no proxy can have sent it.
+         * A controller's port may be behind a firewall, or need other settings than the brokers'. A rejection shows
+         * that a broker is back only if no proxy can have sent it.
          */
         private boolean isBack(Target node, long deadlineNanos) {
             boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
-            if (isExternal && !node.isBroker()) {
-                return Endpoint.knock(node.toNode()) != PortState.CLOSED;
+            if (!node.isBroker() && Endpoint.knock(node.toNode()) == PortState.NO_ROUTE) {
+                return true;
             }
 
             long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
             PortState port = NodeClient.check(clients, node.toNode(), (int) Math.min(remainingMs, clients.timeoutMs()));
+            if (!node.isBroker()) {
+                return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
+            }
             return port == PortState.RESPONDS || (port == PortState.REJECTS && !isExternal);
         }
 
@@ -1535,7 +1538,20 @@ public class KillNode implements Callable<Integer> {
                     idsOf(node -> node.isVoter() && !node.isGoneIn(state)).size() * 2
                             > idsOf(Target::isVoter).size();
             boolean areNodesKnown = scopeFor(known) == ClusterObserver.Scope.QUORUM || state.hasTriedAllPorts();
-            return areNodesKnown && (state.isConclusive() || (state.status().isLeaderless() && !mayElect));
+            return areNodesKnown
+                    && known.stream().noneMatch(node -> isInDoubt(node, state))
+                    && (state.isConclusive() || (state.status().isLeaderless() && !mayElect));
+        }
+
+        /** A dedicated controller that has just failed still has a recent fetch, and its port may be out of reach. */
+        private static boolean isInDoubt(Target node, ClusterState state) {
+            boolean seemsAlive = state.activeQuorum()
+                    .filter(quorum -> quorum.timeMs() >= 0 && quorum.followers().contains(node.id))
+                    .isPresent();
+            return node.state == State.UNKNOWN
+                    && !node.isBroker()
+                    && seemsAlive
+                    && !state.seenFetching().contains(node.id);
         }
 
         private Plan predict(Fault fault, List<Target> targets, ClusterState state, Contact contact)
@@ -2046,6 +2062,7 @@ public class KillNode implements Callable<Integer> {
      * NO_LEADER    The leader or most voters are down, or the metadata has stalled. An election may be running.
      * LOST         The metadata has stalled for longer than any election, or for 3 s while most voters are down.
      * DENIED       The principal may not describe the quorum. This says nothing about its state.
+     * FAILED       A broker has returned an unexpected error.
      * UNSUPPORTED  The server doesn't know the request. This says nothing about its state either.
      * UNKNOWN      None of this evidence has arrived.
      * </pre>
@@ -2095,6 +2112,7 @@ public class KillNode implements Callable<Integer> {
                     ports,
                     hiddenControllers(status),
                     runningNodes(status),
+                    Set.copyOf(seen.seenFetching),
                     usable);
         }
 
@@ -2105,6 +2123,8 @@ public class KillNode implements Callable<Integer> {
                 return QuorumStatus.ACTIVE;
             } else if (isReplyCurrent && seen.reply == Observations.Reply.DENIED) {
                 return QuorumStatus.DENIED;
+            } else if (isReplyCurrent && seen.reply == Observations.Reply.FAILED) {
+                return QuorumStatus.FAILED;
             } else if (seen.reply == Observations.Reply.UNSUPPORTED) {
                 return QuorumStatus.UNSUPPORTED;
             }
@@ -2308,6 +2328,7 @@ public class KillNode implements Callable<Integer> {
      * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
      * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
      * @param running the nodes that count as alive, even if this client can't reach them
+     * @param seenFetching the nodes that have provably fetched metadata since the observation began
      * @param usableBrokers the unfenced brokers that respond with current metadata
      */
     public record ClusterState(
@@ -2319,6 +2340,7 @@ public class KillNode implements Callable<Integer> {
             Map<Integer, PortState> ports,
             Set<Integer> hiddenControllers,
             Set<Integer> running,
+            Set<Integer> seenFetching,
             List<Node> usableBrokers) {
         public Optional<QuorumSample> activeQuorum() {
             return sample.filter(any -> status == QuorumStatus.ACTIVE);
@@ -2337,7 +2359,7 @@ public class KillNode implements Callable<Integer> {
             return switch (status) {
                 case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
                 case LOST -> hasTriedAllPorts();
-                case ACTIVE, DENIED, UNSUPPORTED -> true;
+                case ACTIVE, DENIED, FAILED, UNSUPPORTED -> true;
             };
         }
 
@@ -2694,6 +2716,7 @@ public class KillNode implements Callable<Integer> {
             LEADER,
             NO_LEADER,
             DENIED,
+            FAILED,
             UNSUPPORTED
         }
 
@@ -2794,7 +2817,7 @@ public class KillNode implements Callable<Integer> {
         private void followMetadata(PortHistory port, NodeView view, long nowMs) {
             long highest = highestOffset();
             port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
-            if (view.offset() >= highest && !view.nodes().isEmpty()) {
+            if (view.offset() >= highest && !port.isOutdated && !view.nodes().isEmpty()) {
                 clusterId = view.clusterId();
                 brokers = view.nodes();
             }
@@ -2833,7 +2856,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         public void onQuorumReplied(Reply result, long askedMs, long nowMs) {
-            // A controller that is starting rejects the request as unsupported, just as ZooKeeper's brokers do.
+            // A description of the quorum outweighs a broker that doesn't know the request, and an older denial of a
+            // leader.
             boolean isRefuted = result == Reply.UNSUPPORTED || (result == Reply.NO_LEADER && askedMs <= sampleAskedMs);
             if (sample.isPresent() && isRefuted) {
                 return;
@@ -3151,6 +3175,7 @@ public class KillNode implements Callable<Integer> {
         NO_LEADER,
         LOST,
         DENIED,
+        FAILED,
         UNSUPPORTED,
         UNKNOWN;
 
@@ -3283,6 +3308,9 @@ public class KillNode implements Callable<Integer> {
 
         /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
         public boolean trustsSilence;
+
+        /** The reason for the status FAILED. */
+        public volatile RuntimeException quorumError;
 
         private final Clients clients;
         private final Observations seen;
@@ -3512,7 +3540,9 @@ public class KillNode implements Callable<Integer> {
                     };
                 }
             } catch (UnsupportedVersionException e) {
-                errors = Set.of(Errors.UNSUPPORTED_VERSION);
+                return route.isController
+                        ? () -> {}
+                        : () -> seen.onQuorumReplied(Observations.Reply.UNSUPPORTED, askedMs, askedMs);
             }
 
             long atMs = nowMs();
@@ -3527,12 +3557,18 @@ public class KillNode implements Callable<Integer> {
             if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
                     && route.isController == contact.view().isController()) {
                 return Optional.of(Observations.Reply.DENIED);
-            } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
-                return Optional.of(Observations.Reply.UNSUPPORTED);
-            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+            } else if (route.isController || errors.contains(Errors.UNSUPPORTED_VERSION)) {
+                return Optional.empty();
+            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER)) {
                 return Optional.of(Observations.Reply.NO_LEADER);
             }
-            return Optional.empty();
+
+            var unexpected = errors.stream()
+                    .map(Errors::exception)
+                    .filter(e -> e != null && !(e instanceof RetriableException))
+                    .findAny();
+            unexpected.ifPresent(error -> quorumError = error);
+            return unexpected.map(error -> Observations.Reply.FAILED);
         }
 
         /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */
@@ -3955,7 +3991,7 @@ public class KillNode implements Callable<Integer> {
             private Optional<Contact> reach(NodeClient client) throws InterruptedException {
                 long firstNanos = System.nanoTime();
                 Endpoint.Problem problem;
-                for (boolean isFirst = true; ; isFirst = false) {
+                for (int attempt = 1; ; attempt++) {
                     long startNanos = System.nanoTime();
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
@@ -3964,8 +4000,10 @@ public class KillNode implements Callable<Integer> {
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
-                        problem =
-                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                        boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
+                        problem = isLasting && e.problem.equals(Endpoint.SILENT)
+                                ? explainSilence(client.node)
+                                : e.problem;
                     }
 
                     if (!problem.equals(Endpoint.SILENT)
@@ -4916,6 +4954,11 @@ public class KillNode implements Callable<Integer> {
         private final Clients clients;
         private final NetworkClient network;
 
+        /** Whether the node has ever accepted these settings. */
+        boolean wasServed;
+
+        private boolean hasFailedToConnect;
+
         /** A request has got no response. */
         public static final class Failure extends IOException {
             public final transient Endpoint.Problem problem;
@@ -5030,9 +5073,10 @@ public class KillNode implements Callable<Integer> {
                 if (responses.get(0).versionMismatch() != null) {
                     throw responses.get(0).versionMismatch();
                 } else if (responses.get(0).hasResponse()) {
+                    wasServed |= request.apiKey() != ApiKeys.API_VERSIONS;
                     return responses.get(0).responseBody();
                 }
-                wasDisconnected = true;
+                wasDisconnected |= wasServed;
             }
 
             // A SASL listener reports its versions to any client, and disconnects at the next request.
@@ -5050,12 +5094,20 @@ public class KillNode implements Callable<Integer> {
             while (!network.ready(node, Time.SYSTEM.milliseconds())) {
                 poll(deadlineNanos);
                 if (network.authenticationException(node) != null) {
-                    throw new Failure(new Endpoint.Problem(
-                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                    // The client would keep this error until a later connection is ready.
+                    String reason = Failures.reason(network.authenticationException(node));
+                    network.close(node.idString());
+                    throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
                 } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    long failedNanos = System.nanoTime();
                     Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
-                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+
+                    // A slow refusal, or a proxy that drops every connection, isn't a held connection.
+                    long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                    wasDisconnected |= !hasFailedToConnect
+                            && problem.state() != PortState.NO_ROUTE
+                            && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
+                    hasFailedToConnect = true;
                     throw new Failure(problem);
                 }
             }
@@ -5171,7 +5223,7 @@ public class KillNode implements Callable<Integer> {
 
                 boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
                 timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
-                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1 || client.wasServed) {
                     break;
                 }
                 closeClient();

@@ -3226,7 +3226,7 @@ public class PerfTest implements Callable<Integer> {
             private Optional<Contact> reach(NodeClient client) throws InterruptedException {
                 long firstNanos = System.nanoTime();
                 Endpoint.Problem problem;
-                for (boolean isFirst = true; ; isFirst = false) {
+                for (int attempt = 1; ; attempt++) {
                     long startNanos = System.nanoTime();
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
@@ -3235,8 +3235,10 @@ public class PerfTest implements Callable<Integer> {
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
-                        problem =
-                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                        boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
+                        problem = isLasting && e.problem.equals(Endpoint.SILENT)
+                                ? explainSilence(client.node)
+                                : e.problem;
                     }
 
                     if (!problem.equals(Endpoint.SILENT)
@@ -4184,6 +4186,11 @@ public class PerfTest implements Callable<Integer> {
         private final Clients clients;
         private final NetworkClient network;
 
+        /** Whether the node has ever accepted these settings. */
+        boolean wasServed;
+
+        private boolean hasFailedToConnect;
+
         /** A request has got no response. */
         public static final class Failure extends IOException {
             public final transient Endpoint.Problem problem;
@@ -4310,9 +4317,10 @@ public class PerfTest implements Callable<Integer> {
                 if (responses.get(0).versionMismatch() != null) {
                     throw responses.get(0).versionMismatch();
                 } else if (responses.get(0).hasResponse()) {
+                    wasServed |= request.apiKey() != ApiKeys.API_VERSIONS;
                     return responses.get(0).responseBody();
                 }
-                wasDisconnected = true;
+                wasDisconnected |= wasServed;
             }
 
             // A SASL listener reports its versions to any client, and disconnects at the next request.
@@ -4330,12 +4338,20 @@ public class PerfTest implements Callable<Integer> {
             while (!network.ready(node, Time.SYSTEM.milliseconds())) {
                 poll(deadlineNanos);
                 if (network.authenticationException(node) != null) {
-                    throw new Failure(new Endpoint.Problem(
-                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                    // The client would keep this error until a later connection is ready.
+                    String reason = Failures.reason(network.authenticationException(node));
+                    network.close(node.idString());
+                    throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
                 } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    long failedNanos = System.nanoTime();
                     Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
-                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+
+                    // A slow refusal, or a proxy that drops every connection, isn't a held connection.
+                    long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                    wasDisconnected |= !hasFailedToConnect
+                            && problem.state() != PortState.NO_ROUTE
+                            && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
+                    hasFailedToConnect = true;
                     throw new Failure(problem);
                 }
             }

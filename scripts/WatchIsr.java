@@ -252,6 +252,10 @@ public class WatchIsr implements Callable<Integer> {
             sizes.collect(System.nanoTime());
             state = observer.judge();
 
+            if (state.status() == QuorumStatus.FAILED && state.sample().isEmpty()) {
+                throw observer.quorumError;
+            }
+
             boolean isPermanent = error.filter(e -> e instanceof RuntimeException && !(e instanceof RetriableException))
                     .isPresent();
             if (topics.latest == null && isPermanent) {
@@ -891,7 +895,9 @@ public class WatchIsr implements Callable<Integer> {
                 try {
                     return new Poller(connection.get(), settings);
                 } catch (Contact.Unreachable e) {
-                    boolean mayStart = settings.waitsForCluster && e.problems.contains(Endpoint.CLOSED);
+                    boolean mayStart = settings.waitsForCluster
+                            && e.problems.stream()
+                                    .anyMatch(problem -> problem.text().equals(Endpoint.CLOSED.text()));
                     if (!mayStart || System.nanoTime() - deadlineNanos > 0) {
                         throw e;
                     }
@@ -1156,7 +1162,9 @@ public class WatchIsr implements Callable<Integer> {
             boolean areTopicsInSync = missingTopics().isEmpty()
                     && watched.partitions.stream()
                             .allMatch(partition -> partition.isOnline() && partition.hasFullIsr());
-            boolean hasController = !quorum.isLeaderless() && quorum.status != QuorumStatus.UNKNOWN;
+            boolean hasController = !quorum.isLeaderless()
+                    && quorum.status != QuorumStatus.UNKNOWN
+                    && quorum.status != QuorumStatus.FAILED;
             return areTopicsInSync && hasController && failedNodes().isEmpty();
         }
 
@@ -1891,6 +1899,7 @@ public class WatchIsr implements Callable<Integer> {
             case NO_LEADER -> "no active controller since " + Output.timestamp(quorum.since) + suffix;
             case LOST -> "quorum lost, metadata frozen since " + Output.timestamp(quorum.since) + suffix;
             case NOT_SHOWN -> "controller not shown";
+            case FAILED -> "controller unknown (the request failed)";
             case UNKNOWN -> "controller unknown (no response yet)";
             case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
             case UNSUPPORTED -> "no KRaft quorum (the cluster uses ZooKeeper)";
@@ -2108,6 +2117,7 @@ public class WatchIsr implements Callable<Integer> {
      * NO_LEADER    The leader or most voters are down, or the metadata has stalled. An election may be running.
      * LOST         The metadata has stalled for longer than any election, or for 3 s while most voters are down.
      * DENIED       The principal may not describe the quorum. This says nothing about its state.
+     * FAILED       A broker has returned an unexpected error.
      * UNSUPPORTED  The server doesn't know the request. This says nothing about its state either.
      * UNKNOWN      None of this evidence has arrived.
      * </pre>
@@ -2157,6 +2167,7 @@ public class WatchIsr implements Callable<Integer> {
                     ports,
                     hiddenControllers(status),
                     runningNodes(status),
+                    Set.copyOf(seen.seenFetching),
                     usable);
         }
 
@@ -2167,6 +2178,8 @@ public class WatchIsr implements Callable<Integer> {
                 return QuorumStatus.ACTIVE;
             } else if (isReplyCurrent && seen.reply == Observations.Reply.DENIED) {
                 return QuorumStatus.DENIED;
+            } else if (isReplyCurrent && seen.reply == Observations.Reply.FAILED) {
+                return QuorumStatus.FAILED;
             } else if (seen.reply == Observations.Reply.UNSUPPORTED) {
                 return QuorumStatus.UNSUPPORTED;
             }
@@ -2370,6 +2383,7 @@ public class WatchIsr implements Callable<Integer> {
      * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
      * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
      * @param running the nodes that count as alive, even if this client can't reach them
+     * @param seenFetching the nodes that have provably fetched metadata since the observation began
      * @param usableBrokers the unfenced brokers that respond with current metadata
      */
     public record ClusterState(
@@ -2381,6 +2395,7 @@ public class WatchIsr implements Callable<Integer> {
             Map<Integer, PortState> ports,
             Set<Integer> hiddenControllers,
             Set<Integer> running,
+            Set<Integer> seenFetching,
             List<Node> usableBrokers) {
         public Optional<QuorumSample> activeQuorum() {
             return sample.filter(any -> status == QuorumStatus.ACTIVE);
@@ -2399,7 +2414,7 @@ public class WatchIsr implements Callable<Integer> {
             return switch (status) {
                 case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
                 case LOST -> hasTriedAllPorts();
-                case ACTIVE, DENIED, UNSUPPORTED -> true;
+                case ACTIVE, DENIED, FAILED, UNSUPPORTED -> true;
             };
         }
 
@@ -2586,6 +2601,7 @@ public class WatchIsr implements Callable<Integer> {
             LEADER,
             NO_LEADER,
             DENIED,
+            FAILED,
             UNSUPPORTED
         }
 
@@ -2686,7 +2702,7 @@ public class WatchIsr implements Callable<Integer> {
         private void followMetadata(PortHistory port, NodeView view, long nowMs) {
             long highest = highestOffset();
             port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
-            if (view.offset() >= highest && !view.nodes().isEmpty()) {
+            if (view.offset() >= highest && !port.isOutdated && !view.nodes().isEmpty()) {
                 clusterId = view.clusterId();
                 brokers = view.nodes();
             }
@@ -2725,7 +2741,8 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public void onQuorumReplied(Reply result, long askedMs, long nowMs) {
-            // A controller that is starting rejects the request as unsupported, just as ZooKeeper's brokers do.
+            // A description of the quorum outweighs a broker that doesn't know the request, and an older denial of a
+            // leader.
             boolean isRefuted = result == Reply.UNSUPPORTED || (result == Reply.NO_LEADER && askedMs <= sampleAskedMs);
             if (sample.isPresent() && isRefuted) {
                 return;
@@ -3053,6 +3070,7 @@ public class WatchIsr implements Callable<Integer> {
         NO_LEADER,
         LOST,
         DENIED,
+        FAILED,
         UNSUPPORTED,
         UNKNOWN;
 
@@ -3232,6 +3250,9 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
         public boolean trustsSilence;
+
+        /** The reason for the status FAILED. */
+        public volatile RuntimeException quorumError;
 
         private final Clients clients;
         private final Observations seen;
@@ -3431,7 +3452,9 @@ public class WatchIsr implements Callable<Integer> {
                     };
                 }
             } catch (UnsupportedVersionException e) {
-                errors = Set.of(Errors.UNSUPPORTED_VERSION);
+                return route.isController
+                        ? () -> {}
+                        : () -> seen.onQuorumReplied(Observations.Reply.UNSUPPORTED, askedMs, askedMs);
             }
 
             long atMs = nowMs();
@@ -3446,12 +3469,18 @@ public class WatchIsr implements Callable<Integer> {
             if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
                     && route.isController == contact.view().isController()) {
                 return Optional.of(Observations.Reply.DENIED);
-            } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
-                return Optional.of(Observations.Reply.UNSUPPORTED);
-            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+            } else if (route.isController || errors.contains(Errors.UNSUPPORTED_VERSION)) {
+                return Optional.empty();
+            } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER)) {
                 return Optional.of(Observations.Reply.NO_LEADER);
             }
-            return Optional.empty();
+
+            var unexpected = errors.stream()
+                    .map(Errors::exception)
+                    .filter(e -> e != null && !(e instanceof RetriableException))
+                    .findAny();
+            unexpected.ifPresent(error -> quorumError = error);
+            return unexpected.map(error -> Observations.Reply.FAILED);
         }
 
         /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */
@@ -3861,7 +3890,7 @@ public class WatchIsr implements Callable<Integer> {
             private Optional<Contact> reach(NodeClient client) throws InterruptedException {
                 long firstNanos = System.nanoTime();
                 Endpoint.Problem problem;
-                for (boolean isFirst = true; ; isFirst = false) {
+                for (int attempt = 1; ; attempt++) {
                     long startNanos = System.nanoTime();
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
@@ -3870,8 +3899,10 @@ public class WatchIsr implements Callable<Integer> {
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
-                        problem =
-                                isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                        boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
+                        problem = isLasting && e.problem.equals(Endpoint.SILENT)
+                                ? explainSilence(client.node)
+                                : e.problem;
                     }
 
                     if (!problem.equals(Endpoint.SILENT)
@@ -4819,6 +4850,11 @@ public class WatchIsr implements Callable<Integer> {
         private final Clients clients;
         private final NetworkClient network;
 
+        /** Whether the node has ever accepted these settings. */
+        boolean wasServed;
+
+        private boolean hasFailedToConnect;
+
         /** A request has got no response. */
         public static final class Failure extends IOException {
             public final transient Endpoint.Problem problem;
@@ -4919,9 +4955,10 @@ public class WatchIsr implements Callable<Integer> {
                 if (responses.get(0).versionMismatch() != null) {
                     throw responses.get(0).versionMismatch();
                 } else if (responses.get(0).hasResponse()) {
+                    wasServed |= request.apiKey() != ApiKeys.API_VERSIONS;
                     return responses.get(0).responseBody();
                 }
-                wasDisconnected = true;
+                wasDisconnected |= wasServed;
             }
 
             // A SASL listener reports its versions to any client, and disconnects at the next request.
@@ -4939,12 +4976,20 @@ public class WatchIsr implements Callable<Integer> {
             while (!network.ready(node, Time.SYSTEM.milliseconds())) {
                 poll(deadlineNanos);
                 if (network.authenticationException(node) != null) {
-                    throw new Failure(new Endpoint.Problem(
-                            PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                    // The client would keep this error until a later connection is ready.
+                    String reason = Failures.reason(network.authenticationException(node));
+                    network.close(node.idString());
+                    throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
                 } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                    boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                    long failedNanos = System.nanoTime();
                     Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
-                    wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+
+                    // A slow refusal, or a proxy that drops every connection, isn't a held connection.
+                    long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                    wasDisconnected |= !hasFailedToConnect
+                            && problem.state() != PortState.NO_ROUTE
+                            && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
+                    hasFailedToConnect = true;
                     throw new Failure(problem);
                 }
             }
@@ -5060,7 +5105,7 @@ public class WatchIsr implements Callable<Integer> {
 
                 boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
                 timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
-                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+                if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1 || client.wasServed) {
                     break;
                 }
                 closeClient();

@@ -323,4 +323,13 @@ class FaultForecastTest {
         assertEffects(plan, "holds", "unknown HARM");
         assertSays(plan, reason);
     }
+
+    @Test
+    void aDedicatedControllerThatHasJustFailedDoesNotKeepTheQuorum() throws Exception {
+        start(Kind.PART_LISTENER);
+        known.set(2, new Target(3, "kafka03", "", -1, "controller", State.UNKNOWN));
+        brokers.lastFetchMs.put(3, System.currentTimeMillis());
+
+        assertSays(forecast(1), "1 of 3 voters remains, so the quorum is lost.");
+    }
 }

@@ -99,7 +99,7 @@ final class LogEnds {
                         long end = highWatermarks.getOrDefault(p, -1L);
                         ends.replace(p, new End(end, inSync, info.replicas().size()));
                     });
-        } catch (ExecutionException | ApiException notAnswered) {
+        } catch (ExecutionException | ApiException | Contact.Unreachable notAnswered) {
             // What was not answered is unknown.
         }
         return ends;

@@ -21,6 +21,7 @@ import scripts.lib.checks.transactions.RecordedTransaction.Batch;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Contact;
 import scripts.lib.core.events.EventFields;
 
 /** Compares the transactions in witness ledgers with what a read_committed consumer receives. */
@@ -111,7 +112,7 @@ public final class TransactionCheck {
             for (var hanging : new HangingTransactions(admin, transactionalIds).findIn(blocked)) {
                 add(TransactionAnomaly.HANGING, hanging.transactionalId(), hanging.partition(), hanging.firstOffset());
             }
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | Contact.Unreachable e) {
             incomplete.add(
                     "a transaction is still open, and the check couldn't ask whether it hangs (" + Cli.reason(e) + ")");
         }

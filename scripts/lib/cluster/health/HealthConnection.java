@@ -7,8 +7,6 @@ import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Contact;
-import scripts.lib.core.cli.Endpoint;
 
 /**
  * Creates the clients of a health check, with timeouts that suit the cluster.
@@ -28,10 +26,6 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
 
     /** After a timeout, the client avoids the broker for this long and uses another one. */
     private static final int RECONNECT_BACKOFF_MS = 3_000;
-
-    static HealthConnection of(Cli.Common common, Contact contact) {
-        return new HealthConnection(common, Endpoint.address(contact.node()), Duration.ofMillis(contact.handshakeMs()));
-    }
 
     /** Returns how long one node may take to respond. */
     int requestTimeoutMs() {

@@ -13,12 +13,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.PortState;
 
@@ -29,6 +31,8 @@ import scripts.lib.core.kafka.PortState;
 public final class HealthQuery {
     /** A request that hangs if one particular node fails gets this many attempts, instead of all of --timeout. */
     private static final int ATTEMPTS_PER_NODE = 3;
+
+    private static final Duration SOURCE_SEARCH_LIMIT = Duration.ofSeconds(5);
 
     private final HealthConnection connection;
     private final Admin admin;
@@ -48,10 +52,15 @@ public final class HealthQuery {
     public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
         try (ClusterObserver observer = ClusterObserver.open(common.clients(), ClusterObserver.Scope.QUORUM)) {
-            HealthConnection connection = HealthConnection.of(common, observer.contact);
+            // The first broker may be isolated. The quorum is then late, and the observer finds a current one.
+            Node source = observer.await(ClusterState::isConclusive, SOURCE_SEARCH_LIMIT).usableBrokers().stream()
+                    .findFirst()
+                    .orElse(observer.contact.node());
+            HealthConnection connection = new HealthConnection(
+                    common, Endpoint.address(source), Duration.ofMillis(observer.contact.handshakeMs()));
             Admin admin = connection.newAdmin();
             try {
-                ConnectedAdmin.turnTo(admin, observer.contact.node(), connection.totalTimeoutMs());
+                ConnectedAdmin.turnTo(admin, source, connection.totalTimeoutMs());
                 QuorumQuery quorumQuery = new QuorumQuery(connection, observer, admin);
                 return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery, dataDir);
             } finally {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.FindController;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.kafka.ClusterNodes;
@@ -45,6 +46,9 @@ final class QuorumQuery {
                         .orElseGet(() -> fromOneSample(state.sample().orElseThrow()));
             case NO_LEADER, LOST -> lostQuorum(state);
             case UNSUPPORTED -> QuorumHealth.UNKNOWN;
+            case FAILED ->
+                unknown("the request failed: "
+                        + Cli.reason(observer.quorumError).replaceFirst("\\.$", ""));
             case DENIED -> unknown(Unchecked.NEEDS_DESCRIBE);
             case NOT_SHOWN, UNKNOWN -> unknown("the active controller didn't respond");
         };

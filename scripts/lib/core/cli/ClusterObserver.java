@@ -8,6 +8,7 @@ import java.util.concurrent.*;
 import java.util.function.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -48,6 +49,9 @@ public final class ClusterObserver implements AutoCloseable {
 
     /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
     public boolean trustsSilence;
+
+    /** The reason for the status FAILED. */
+    public volatile RuntimeException quorumError;
 
     private final Clients clients;
     private final Observations seen;
@@ -273,7 +277,9 @@ public final class ClusterObserver implements AutoCloseable {
                 };
             }
         } catch (UnsupportedVersionException e) {
-            errors = Set.of(Errors.UNSUPPORTED_VERSION);
+            return route.isController
+                    ? () -> {}
+                    : () -> seen.onQuorumReplied(Observations.Reply.UNSUPPORTED, askedMs, askedMs);
         }
 
         long atMs = nowMs();
@@ -288,12 +294,18 @@ public final class ClusterObserver implements AutoCloseable {
         if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
                 && route.isController == contact.view().isController()) {
             return Optional.of(Observations.Reply.DENIED);
-        } else if (errors.contains(Errors.UNSUPPORTED_VERSION) && !route.isController) {
-            return Optional.of(Observations.Reply.UNSUPPORTED);
-        } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER) && !route.isController) {
+        } else if (route.isController || errors.contains(Errors.UNSUPPORTED_VERSION)) {
+            return Optional.empty();
+        } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER)) {
             return Optional.of(Observations.Reply.NO_LEADER);
         }
-        return Optional.empty();
+
+        var unexpected = errors.stream()
+                .map(Errors::exception)
+                .filter(e -> e != null && !(e instanceof RetriableException))
+                .findAny();
+        unexpected.ifPresent(error -> quorumError = error);
+        return unexpected.map(error -> Observations.Reply.FAILED);
     }
 
     /** Even without a quorum, a broker's configuration names the static voters, or controllers that know them. */

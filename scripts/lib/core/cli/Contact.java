@@ -119,7 +119,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
         private Optional<Contact> reach(NodeClient client) throws InterruptedException {
             long firstNanos = System.nanoTime();
             Endpoint.Problem problem;
-            for (boolean isFirst = true; ; isFirst = false) {
+            for (int attempt = 1; ; attempt++) {
                 long startNanos = System.nanoTime();
                 try {
                     NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
@@ -128,7 +128,8 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                     }
                     problem = Endpoint.CONTROLLER;
                 } catch (NodeClient.Failure e) {
-                    problem = isFirst && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                    boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
+                    problem = isLasting && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
                 }
 
                 if (!problem.equals(Endpoint.SILENT)

@@ -43,6 +43,11 @@ public final class NodeClient implements AutoCloseable {
     private final Clients clients;
     private final NetworkClient network;
 
+    /** Whether the node has ever accepted these settings. */
+    boolean wasServed;
+
+    private boolean hasFailedToConnect;
+
     /** A request has got no response. */
     public static final class Failure extends IOException {
         public final transient Endpoint.Problem problem;
@@ -166,9 +171,10 @@ public final class NodeClient implements AutoCloseable {
             if (responses.get(0).versionMismatch() != null) {
                 throw responses.get(0).versionMismatch();
             } else if (responses.get(0).hasResponse()) {
+                wasServed |= request.apiKey() != ApiKeys.API_VERSIONS;
                 return responses.get(0).responseBody();
             }
-            wasDisconnected = true;
+            wasDisconnected |= wasServed;
         }
 
         // A SASL listener reports its versions to any client, and disconnects at the next request.
@@ -186,12 +192,20 @@ public final class NodeClient implements AutoCloseable {
         while (!network.ready(node, Time.SYSTEM.milliseconds())) {
             poll(deadlineNanos);
             if (network.authenticationException(node) != null) {
-                throw new Failure(new Endpoint.Problem(
-                        PortState.REJECTS, Failures.reason(network.authenticationException(node))));
+                // The client would keep this error until a later connection is ready.
+                String reason = Failures.reason(network.authenticationException(node));
+                network.close(node.idString());
+                throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
             } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                boolean wasHeld = System.nanoTime() - startNanos > HELD_CONNECTION_NANOS;
+                long failedNanos = System.nanoTime();
                 Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
-                wasDisconnected |= wasHeld && problem.state() != PortState.NO_ROUTE;
+
+                // A slow refusal, or a proxy that drops every connection, isn't a held connection.
+                long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                wasDisconnected |= !hasFailedToConnect
+                        && problem.state() != PortState.NO_ROUTE
+                        && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
+                hasFailedToConnect = true;
                 throw new Failure(problem);
             }
         }

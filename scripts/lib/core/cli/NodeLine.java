@@ -83,7 +83,7 @@ public final class NodeLine {
 
             boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
             timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
-            if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1) {
+            if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1 || client.wasServed) {
                 break;
             }
             closeClient();

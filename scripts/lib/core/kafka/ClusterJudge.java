@@ -15,6 +15,7 @@ import org.apache.kafka.common.Node;
  * NO_LEADER    The leader or most voters are down, or the metadata has stalled. An election may be running.
  * LOST         The metadata has stalled for longer than any election, or for 3 s while most voters are down.
  * DENIED       The principal may not describe the quorum. This says nothing about its state.
+ * FAILED       A broker has returned an unexpected error.
  * UNSUPPORTED  The server doesn't know the request. This says nothing about its state either.
  * UNKNOWN      None of this evidence has arrived.
  * </pre>
@@ -64,6 +65,7 @@ public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence)
                 ports,
                 hiddenControllers(status),
                 runningNodes(status),
+                Set.copyOf(seen.seenFetching),
                 usable);
     }
 
@@ -74,6 +76,8 @@ public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence)
             return QuorumStatus.ACTIVE;
         } else if (isReplyCurrent && seen.reply == Observations.Reply.DENIED) {
             return QuorumStatus.DENIED;
+        } else if (isReplyCurrent && seen.reply == Observations.Reply.FAILED) {
+            return QuorumStatus.FAILED;
         } else if (seen.reply == Observations.Reply.UNSUPPORTED) {
             return QuorumStatus.UNSUPPORTED;
         }

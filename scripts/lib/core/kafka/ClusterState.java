@@ -13,6 +13,7 @@ import org.apache.kafka.common.Node;
  * @param ports the ports of the brokers, and of the dedicated controllers whose addresses are known
  * @param hiddenControllers the dedicated controllers that follow the leader, but that this client has never reached
  * @param running the nodes that count as alive, even if this client can't reach them
+ * @param seenFetching the nodes that have provably fetched metadata since the observation began
  * @param usableBrokers the unfenced brokers that respond with current metadata
  */
 public record ClusterState(
@@ -24,6 +25,7 @@ public record ClusterState(
         Map<Integer, PortState> ports,
         Set<Integer> hiddenControllers,
         Set<Integer> running,
+        Set<Integer> seenFetching,
         List<Node> usableBrokers) {
 
     public Optional<QuorumSample> activeQuorum() {
@@ -43,7 +45,7 @@ public record ClusterState(
         return switch (status) {
             case UNKNOWN, NO_LEADER, NOT_SHOWN -> false;
             case LOST -> hasTriedAllPorts();
-            case ACTIVE, DENIED, UNSUPPORTED -> true;
+            case ACTIVE, DENIED, FAILED, UNSUPPORTED -> true;
         };
     }
 

@@ -20,6 +20,7 @@ public final class Observations {
         LEADER,
         NO_LEADER,
         DENIED,
+        FAILED,
         UNSUPPORTED
     }
 
@@ -120,7 +121,7 @@ public final class Observations {
     private void followMetadata(PortHistory port, NodeView view, long nowMs) {
         long highest = highestOffset();
         port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
-        if (view.offset() >= highest && !view.nodes().isEmpty()) {
+        if (view.offset() >= highest && !port.isOutdated && !view.nodes().isEmpty()) {
             clusterId = view.clusterId();
             brokers = view.nodes();
         }
@@ -159,7 +160,8 @@ public final class Observations {
     }
 
     public void onQuorumReplied(Reply result, long askedMs, long nowMs) {
-        // A controller that is starting rejects the request as unsupported, just as ZooKeeper's brokers do.
+        // A description of the quorum outweighs a broker that doesn't know the request, and an older denial of a
+        // leader.
         boolean isRefuted = result == Reply.UNSUPPORTED || (result == Reply.NO_LEADER && askedMs <= sampleAskedMs);
         if (sample.isPresent() && isRefuted) {
             return;

@@ -7,6 +7,7 @@ public enum QuorumStatus {
     NO_LEADER,
     LOST,
     DENIED,
+    FAILED,
     UNSUPPORTED,
     UNKNOWN;
 

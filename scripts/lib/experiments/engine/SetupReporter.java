@@ -11,6 +11,7 @@ import scripts.lib.cluster.runtime.BrokerSettings;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Contact;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.scenario.LabScenario;
 
@@ -64,7 +65,7 @@ public final class SetupReporter {
         try (Admin admin = cluster.common.admin()) {
             journal.brokerSettings =
                     BrokerSettings.nonDefault(admin, cluster.roles().brokers());
-        } catch (ExecutionException e) {
+        } catch (ExecutionException | Contact.Unreachable e) {
             journal.say("boot.settings-unknown", Cli.reason(e));
         }
 

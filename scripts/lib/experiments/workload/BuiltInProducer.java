@@ -27,6 +27,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Contact;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -145,7 +146,7 @@ public final class BuiltInProducer implements ProducingClient {
                         .offset();
                 endOffsets.add(endOffset);
                 return endOffset > endOffsets.get(0);
-            } catch (ExecutionException e) {
+            } catch (ExecutionException | Contact.Unreachable e) {
                 // The partition may have no leader yet.
                 return false;
             }

@@ -3612,12 +3612,19 @@ public class WatchIsr implements Callable<Integer> {
         /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
         public static void turnTo(Admin admin, Node broker, int timeoutMs)
                 throws ExecutionException, InterruptedException {
-            if (broker.id() >= 0) {
-                admin.describeFeatures(new DescribeFeaturesOptions()
-                                .nodeId(broker.id())
-                                .timeoutMs(timeoutMs))
-                        .featureMetadata()
-                        .get();
+            try {
+                if (broker.id() >= 0) {
+                    admin.describeFeatures(new DescribeFeaturesOptions()
+                                    .nodeId(broker.id())
+                                    .timeoutMs(timeoutMs))
+                            .featureMetadata()
+                            .get();
+                }
+            } catch (ExecutionException e) {
+                // The client has connected even if the server doesn't know the request.
+                if (!(e.getCause() instanceof UnsupportedVersionException)) {
+                    throw e;
+                }
             }
         }
 
@@ -4909,7 +4916,14 @@ public class WatchIsr implements Callable<Integer> {
 
         /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
         public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
-            var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+            ApiVersionsResponse apis;
+            try {
+                apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+            } catch (UnsupportedVersionException e) {
+                // A server may accept this request only in the handshake.
+                return readMetadata(-1, timeoutMs);
+            }
+
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
@@ -4924,10 +4938,10 @@ public class WatchIsr implements Callable<Integer> {
                     return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
                 }
             }
-            if (isController) {
-                return new NodeView("", offset, List.of(), true);
-            }
+            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+        }
 
+        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
             var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
             return new NodeView(
                     Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);

@@ -9,6 +9,7 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
@@ -63,11 +64,19 @@ public record ConnectedAdmin(Admin admin, Contact contact) implements AutoClosea
 
     /** Makes the client connect to this broker. If all brokers are fenced, the client knows no ID to connect to. */
     public static void turnTo(Admin admin, Node broker, int timeoutMs) throws ExecutionException, InterruptedException {
-        if (broker.id() >= 0) {
-            admin.describeFeatures(
-                            new DescribeFeaturesOptions().nodeId(broker.id()).timeoutMs(timeoutMs))
-                    .featureMetadata()
-                    .get();
+        try {
+            if (broker.id() >= 0) {
+                admin.describeFeatures(new DescribeFeaturesOptions()
+                                .nodeId(broker.id())
+                                .timeoutMs(timeoutMs))
+                        .featureMetadata()
+                        .get();
+            }
+        } catch (ExecutionException e) {
+            // The client has connected even if the server doesn't know the request.
+            if (!(e.getCause() instanceof UnsupportedVersionException)) {
+                throw e;
+            }
         }
     }
 

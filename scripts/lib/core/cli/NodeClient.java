@@ -9,6 +9,7 @@ import java.util.concurrent.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
@@ -127,7 +128,14 @@ public final class NodeClient implements AutoCloseable {
 
     /** In KRaft, the epoch of the finalized features is the node's offset in the metadata log. */
     public NodeView describe(int timeoutMs) throws Failure, InterruptedException {
-        var apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+        ApiVersionsResponse apis;
+        try {
+            apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
+        } catch (UnsupportedVersionException e) {
+            // A server may accept this request only in the handshake.
+            return readMetadata(-1, timeoutMs);
+        }
+
         long offset = apis.data().finalizedFeaturesEpoch();
         boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
         var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
@@ -141,10 +149,10 @@ public final class NodeClient implements AutoCloseable {
                 return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
             }
         }
-        if (isController) {
-            return new NodeView("", offset, List.of(), true);
-        }
+        return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+    }
 
+    private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
         var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
         return new NodeView(Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
     }

@@ -1,6 +1,7 @@
 package scripts.lib.core.cli;
 
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /**
@@ -20,7 +21,7 @@ public record RoundTrip(int ms) {
     public static RoundTrip measure(Clients clients) throws InterruptedException {
         try (Contact contact = Contact.withBroker(clients)) {
             return new RoundTrip(Math.min(responseTimeMs(contact, clients), responseTimeMs(contact, clients)));
-        } catch (NodeClient.Failure hasJustFailed) {
+        } catch (NodeClient.Failure | UnsupportedVersionException notMeasurable) {
             return new RoundTrip(0);
         }
     }

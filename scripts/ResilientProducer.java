@@ -18,10 +18,6 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -2060,6 +2056,37 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+    public static class ArgumentExpander {
+        List<String> expand(List<String> arguments) {
+            List<String> words = new ArrayList<>();
+            for (String argument : arguments) {
+                // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
+                boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
+                add(isEscapedFile ? argument.substring(1) : argument, words, new HashSet<>());
+            }
+            return words;
+        }
+
+        void add(String argument, List<String> words, Set<String> filesRead) {
+            if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+                words.add(argument.replaceFirst("^@@", "@"));
+            } else if (filesRead.add(argument)) {
+                read(argument).forEach(stored -> add(stored, words, filesRead));
+            }
+        }
+
+        List<String> read(String argument) {
+            try {
+                byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                String text = InputParser.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                return InputParser.splitArguments(text);
+            } catch (IOException e) {
+                throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+            }
+        }
+    }
+
     /** Parses client properties, and notices misspelled ones. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
@@ -2170,12 +2197,16 @@ public class ResilientProducer implements Callable<Integer> {
     public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
         private static final int FIRST_ATTEMPT_MS = 5_000;
 
-        /** The broker may fail just after it has responded, so this starts over until the timeout. */
         public static ConnectedAdmin open(Clients clients) {
+            return open(clients, broker -> create(clients, broker));
+        }
+
+        /** The broker may fail just after it has responded, so this starts over until the timeout. */
+        private static ConnectedAdmin open(Clients clients, Function<Node, Admin> factory) {
             long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
             for (int attempt = 1; ; attempt++) {
                 try (Contact contact = Contact.withBroker(clients)) {
-                    Admin admin = create(clients, contact.node());
+                    Admin admin = factory.apply(contact.node());
                     try {
                         turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
                         return new ConnectedAdmin(admin, contact);
@@ -2192,19 +2223,15 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /**
-         * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
-         */
         public static Admin create(Clients clients, Node broker) {
-            Properties config = clients.propertiesWith(Map.of(
-                    "bootstrap.servers",
-                    Endpoint.address(broker),
-                    "default.api.timeout.ms",
-                    clients.timeoutMs(),
-                    "retries",
-                    Integer.MAX_VALUE,
-                    "metadata.recovery.strategy",
-                    "none"));
+            return create(clients.with(
+                    Map.of("bootstrap.servers", Endpoint.address(broker), "metadata.recovery.strategy", "none")));
+        }
+
+        /** Each request gets the whole timeout. A producer's setting for the retries must not apply here. */
+        private static Admin create(Clients clients) {
+            Properties config = clients.propertiesWith(
+                    Map.of("default.api.timeout.ms", clients.timeoutMs(), "retries", Integer.MAX_VALUE));
 
             // The client rejects a request timeout that exceeds the timeout of the whole call.
             config.merge(
@@ -2337,13 +2364,6 @@ public class ResilientProducer implements Callable<Integer> {
             if (commandConfig != null
                     && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
                 options.addAll(List.of("--command-config", commandConfig.toString()));
-            }
-            for (String name : List.of("--runtime", "--data-dir")) {
-                if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
-                    options.addAll(List.of(
-                            name,
-                            typed.matchedOption(name).originalStringValues().get(0)));
-                }
             }
             return options;
         }
@@ -2807,13 +2827,7 @@ public class ResilientProducer implements Callable<Integer> {
      * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
      * min.insync.replicas at their dots.
      */
-    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
-        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
-        @Retention(RetentionPolicy.RUNTIME)
-        public @interface Group {
-            String value();
-        }
-
+    public static class HelpLayout implements CommandLine.IHelpSectionRenderer {
         static final String COMMON_GROUP = "Common options";
 
         private static final String DEFAULT_GROUP = "Options";
@@ -2828,8 +2842,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
-        static void install(CommandLine line) {
-            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", this));
         }
 
         @Override
@@ -2866,9 +2880,10 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Adds the required options to picocli's abbreviated synopsis. */
-        private static String usage(CommandLine.Help help) {
+        private String usage(CommandLine.Help help) {
             if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+                return USAGE_PREFIX
+                        + Invocation.adaptCommands(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
             String required = help.commandSpec().options().stream()
@@ -2879,7 +2894,7 @@ public class ResilientProducer implements Callable<Integer> {
             return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
-        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+        private Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
             Map<String, String> rows = new LinkedHashMap<>();
             for (var parameter : command.positionalParameters()) {
                 if (!parameter.hidden()) {
@@ -2887,23 +2902,8 @@ public class ResilientProducer implements Callable<Integer> {
                 }
             }
 
-            Map<Class<?>, String> titles = new HashMap<>();
             for (var option : command.options()) {
-                String title = DEFAULT_GROUP;
-                Optional<String> mixinTitle = mixinTitle(command, option);
-                if (mixinTitle.isPresent()) {
-                    title = mixinTitle.get();
-                } else if (option.usageHelp() || option.versionHelp()) {
-                    title = COMMON_GROUP;
-                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                    if (element.isAnnotationPresent(Group.class)) {
-                        titles.put(
-                                member.getDeclaringClass(),
-                                element.getAnnotation(Group.class).value());
-                    }
-                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
-                }
-
+                String title = mixinTitle(command, option).orElseGet(() -> titleOf(option));
                 if (!option.hidden()) {
                     rows.merge(title, row(label(option), option.description()), String::concat);
                 }
@@ -2912,6 +2912,13 @@ public class ResilientProducer implements Callable<Integer> {
             // The common options come last, wherever the command declares them.
             Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
             return rows;
+        }
+
+        /**
+         * Returns the group of an option that no mixin has put into one. This is called in the order of the options.
+         */
+        String titleOf(CommandLine.Model.OptionSpec option) {
+            return option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
         }
 
         /**
@@ -2944,14 +2951,14 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** The description starts on the next line if the label is too long. */
-        private static String row(String label, String[] description) {
+        private String row(String label, String[] description) {
             String start = "  " + label;
             String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(int indent, String... paragraphs) {
+        private String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
                 String line = (" ".repeat(indent) + paragraph).stripTrailing();
@@ -2964,8 +2971,8 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** The texts in picocli's annotations are format strings. */
-        private static String expand(String text) {
-            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        String expand(String text) {
+            return Invocation.adaptCommands(text.replace("%n", "\n").replace("%%", "%"));
         }
     }
 
@@ -3022,54 +3029,6 @@ public class ResilientProducer implements Callable<Integer> {
                     .toList();
         }
 
-        /**
-         * Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text.
-         *
-         * @param runsProgram true if the words after "--" are a program and its own arguments. Among those, only a
-         *     doubled "@" before the name of an existing file changes, and becomes a single one.
-         */
-        static String[] expandFiles(Consumer<String> onEmptyFile, boolean runsProgram, String... arguments) {
-            List<String> expanded = new ArrayList<>();
-            Predicate<List<String>> isInProgram =
-                    before -> runsProgram && before.contains("--") && before.indexOf("--") < before.size() - 1;
-            for (String argument : arguments) {
-                // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
-                boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-                String word = isEscapedFile ? argument.substring(1) : argument;
-                new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
-            }
-            return expanded.toArray(String[]::new);
-        }
-
-        private record Expansion(
-                List<String> words,
-                Predicate<List<String>> isInProgram,
-                Consumer<String> onEmptyFile,
-                Set<String> filesRead) {
-            void add(String argument) {
-                if (isInProgram.test(words)) {
-                    words.add(argument);
-                } else if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
-                    words.add(argument.replaceFirst("^@@", "@"));
-                } else if (filesRead.add(argument)) {
-                    List<String> stored = readArguments(argument);
-                    if (stored.isEmpty()) {
-                        onEmptyFile.accept(argument);
-                    }
-                    stored.forEach(this::add);
-                }
-            }
-        }
-
-        private static List<String> readArguments(String argument) {
-            try {
-                byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
-                return splitArguments(decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset())));
-            } catch (IOException e) {
-                throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
-            }
-        }
-
         /** Splits the text of an argument file by picocli's rules for quotes and comments. */
         public static List<String> splitArguments(String text) throws IOException {
             StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
@@ -3103,12 +3062,11 @@ public class ResilientProducer implements Callable<Integer> {
         private static final String LAUNCHER = "./jbang";
 
         /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
-        private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+        private static final Pattern LAUNCHER_COMMAND =
+                Pattern.compile("(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)");
 
-        /** Matches the files of the repository that messages refer to. */
-        private static final Pattern OWN_FILE =
-                Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
-                        + "|examples/lab(-ru)?\\.ipynb|compose/compose\\.yaml)");
+        private static final Pattern CHOICE_OF_CLUSTER = Pattern.compile(
+                "( -b| --bootstrap-server|bootstrap\\.servers| --command-config| --data-dir| --runtime)[ =]\\S");
 
         /** Zsh expands a word that starts with an equals sign. */
         private static final String NEEDS_NO_QUOTES = "(?!=)[A-Za-z0-9_./:,@=+-]+";
@@ -3122,42 +3080,29 @@ public class ResilientProducer implements Callable<Integer> {
                 "watch-isr", "WatchIsr.java",
                 "resilient-producer", "ResilientProducer.java");
 
-        /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
-        public static String adapt(String message) {
-            String javaCommand = System.getProperty("sun.java.command", "");
-            return OWN_FILE.matcher(adaptCommands(message))
-                    .replaceAll(file ->
-                            javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        static String adaptCommands(String message) {
+            return adaptCommands(message, name -> List.of());
         }
 
-        /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
-        static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
-            if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+        /** Each suggested command also gets the given options, unless it chooses its own cluster. */
+        static String adaptCommands(String message, Function<String, List<String>> optionsOfCommand) {
+            if (isTyped(LAUNCHER)) {
                 return message;
             }
 
-            String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
-                    + "| --command-config| --data-dir| --runtime)[ =]\\S)";
-            return Pattern.compile(LAUNCHER_COMMAND + lacksAddress)
-                    .matcher(message)
-                    .replaceAll(suggestion -> {
-                        String name = suggestion.group(1);
-                        return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
-                    });
+            return LAUNCHER_COMMAND.matcher(message).replaceAll(suggestion -> {
+                String name = suggestion.group(1);
+                StringJoiner command = new StringJoiner(" ").add(howToStart(name));
+                if (!CHOICE_OF_CLUSTER.matcher(message).find(suggestion.end())) {
+                    optionsOfCommand.apply(name).forEach(option -> command.add(quote(option)));
+                }
+                return Matcher.quoteReplacement(command.toString());
+            });
         }
 
-        /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
-        static String adaptCommands(String message) {
-            return mayQuoteLauncher() ? message : rewrite(message);
-        }
-
-        private static boolean mayQuoteLauncher() {
-            return System.getProperty("sun.java.command", "").contains(LAUNCHER);
-        }
-
-        private static String rewrite(String message) {
-            Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
-            return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
+        /** A message may quote the user's own arguments, and those must stay as they are. */
+        private static boolean isTyped(String text) {
+            return System.getProperty("sun.java.command", "").contains(text);
         }
 
         /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */
@@ -3188,19 +3133,6 @@ public class ResilientProducer implements Callable<Integer> {
                     return false;
                 }
             });
-        }
-
-        /** Returns the path at which the user finds a file of the repository. */
-        public static String locate(String file) {
-            if (isInClone()) {
-                return file;
-            }
-
-            Path launcher = Path.of(System.getenv().getOrDefault("KRAFT_LAB_LAUNCHER", ""));
-            if (launcher.isAbsolute()) {
-                return quote(launcher.resolveSibling(file).toString());
-            }
-            return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
         }
 
         private static boolean isInClone() {
@@ -3254,6 +3186,15 @@ public class ResilientProducer implements Callable<Integer> {
             return SECRET_NAME.matcher(name).find()
                     || AdminClientConfig.configDef().configKeys().values().stream()
                             .anyMatch(key -> key.type == ConfigDef.Type.PASSWORD && name.endsWith(key.name));
+        }
+
+        /** Searches the arguments, and keeps the names among the parsed values visible. */
+        void addTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> parsed) {
+            parsed.stream()
+                    .flatMap(argument -> argument.stringValues().stream())
+                    .filter(Secrets.NAME.asMatchPredicate())
+                    .forEach(secrets.typedNames::add);
+            addArguments(arguments);
         }
 
         /** No command has an option such as --password, but the usage error would repeat its value. */
@@ -3586,9 +3527,14 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
-            var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+            MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
                     Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+        }
+
+        /** Returns the metadata without any topics. */
+        public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
+            return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {
@@ -3778,8 +3724,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
         public Executor writer = Runnable::run;
 
-        /** Returns the options that a suggested command needs to reach the same cluster. */
-        Function<String, List<String>> optionsForAdvice = command -> List.of();
+        /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
+        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -3811,8 +3757,7 @@ public class ResilientProducer implements Callable<Integer> {
             String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
 
             // Wrapping could separate a secret from the name that marks it, so the stream would mask it too late.
-            String masked = secrets.hideInOwnText(Invocation.addOptions(message, optionsForAdvice));
-            String text = Invocation.adapt(printable(masked));
+            String text = printable(secrets.hideInOwnText(adaptAdvice.apply(message)));
             err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
         }
 
@@ -4035,7 +3980,8 @@ public class ResilientProducer implements Callable<Integer> {
         private final Output output;
         private final ConnectionOptions connection;
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
-        private Consumer<String> onEmptyFile = argument -> {};
+
+        ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
         BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
@@ -4050,13 +3996,14 @@ public class ResilientProducer implements Callable<Integer> {
                     .setExecutionStrategy(this::execute)
                     .setParameterExceptionHandler(this::explainUsage)
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            HelpLayout.install(commandLine);
+            new HelpLayout().install(commandLine);
 
             // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
             CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
             connection.secrets = output.secrets;
-            secretFinder = (arguments, matched) -> new KafkaSecrets(output.secrets).addArguments(arguments);
-            output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
+            secretFinder = new KafkaSecrets(output.secrets)::addTyped;
+            output.adaptAdvice = message -> Invocation.adaptCommands(
+                    message, name -> connection.optionsFor(name, commandLine.getParseResult()));
         }
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
@@ -4075,8 +4022,9 @@ public class ResilientProducer implements Callable<Integer> {
 
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
-                String[] expanded = expand(InputParser.unprotect(args).toArray(String[]::new));
-                int code = commandLine.setExpandAtFiles(false).execute(expanded);
+                List<String> typed = InputParser.unprotect(args);
+                List<String> expanded = commandLine.isExpandAtFiles() ? expander.expand(typed) : typed;
+                int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
                 output.closeEvents();
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
@@ -4097,12 +4045,6 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        private String[] expand(String... args) {
-            boolean runsProgram =
-                    commandLine.getCommandSpec().positionalParameters().stream().anyMatch(Runner::isProgram);
-            return commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, runsProgram, args) : args;
-        }
-
         private int execute(CommandLine.ParseResult parsed) {
             String logLevel = output.verbose ? "info" : "off";
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
@@ -4121,20 +4063,11 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        static boolean isProgram(CommandLine.Model.ArgSpec argument) {
-            return argument.paramLabel().equals("COMMAND");
-        }
-
         void collectSecrets(CommandLine.ParseResult parsed) {
-            var matched = parsed.matchedArgs().stream().distinct().toList();
-            matched.stream()
-                    .filter(argument -> !isProgram(argument))
-                    .flatMap(argument -> argument.stringValues().stream())
-                    .filter(Secrets.NAME.asMatchPredicate())
-                    .forEach(output.secrets.typedNames::add);
-
             new KafkaSecrets(output.secrets).addSetting(connection.bootstrapServer);
-            secretFinder.accept(parsed.originalArgs(), matched);
+            secretFinder.accept(
+                    parsed.originalArgs(),
+                    parsed.matchedArgs().stream().distinct().toList());
         }
 
         /** A failed write to a pipe or a socket only means that its reader has finished. */

@@ -75,8 +75,10 @@ final class SharedCode {
     /** Returns the files that can be copied, by the names of their classes. */
     static Map<String, Path> originals() throws IOException {
         Map<String, Path> originals = new TreeMap<>();
-        try (Stream<Path> files = Stream.concat(Files.list(RULES), Files.list(PLUMBING))) {
-            files.filter(file -> file.toString().endsWith(".java"))
+        try (Stream<Path> rules = Files.list(RULES);
+                Stream<Path> plumbing = Files.list(PLUMBING)) {
+            Stream.concat(rules, plumbing)
+                    .filter(file -> file.toString().endsWith(".java"))
                     .forEach(file -> originals.put(file.getFileName().toString().replace(".java", ""), file));
         }
         return originals;
@@ -172,7 +174,7 @@ final class SharedCode {
                 return isUsed(field.getName().toString(), field.getModifiers());
             }
             return !(member instanceof ClassTree type)
-                    || isUsed(type.getSimpleName().toString(), type.getModifiers());
+                    || isNamed(type.getSimpleName().toString(), type.getModifiers());
         }
 
         /** A utility class hides its default constructor, which has no effect on the script around a copy. */
@@ -184,10 +186,18 @@ final class SharedCode {
 
         /** Options and overriding methods are used without being named, and both have an annotation. */
         private boolean isUsed(String member, ModifiersTree modifiers) {
+            return !modifiers.getAnnotations().isEmpty() || isNamed(member, modifiers);
+        }
+
+        private boolean isNamed(String member, ModifiersTree modifiers) {
             Names scope = name.equals(INLINED) ? used : usedInside;
-            if (scope.simple.contains(member) || !modifiers.getAnnotations().isEmpty()) {
+            if (scope.simple.contains(member)) {
                 return true;
             }
+            if (modifiers.getFlags().contains(Modifier.PRIVATE)) {
+                return usedInside.selected.contains(member);
+            }
+
             boolean isStatic = modifiers.getFlags().contains(Modifier.STATIC);
             return used.selected.contains(isStatic ? name + "." + member : member);
         }

@@ -1,4 +1,5 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
+//SOURCES ../lib/core/cli/ArgumentExpander.java
 //SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
@@ -17,6 +18,7 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/KafkaSecrets.java
 //SOURCES ../lib/core/cli/LabCluster.java
+//SOURCES ../lib/core/cli/LibraryHelp.java
 //SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/NodeClient.java

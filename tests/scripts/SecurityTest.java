@@ -64,11 +64,7 @@ class SecurityTest {
                 new Attempt("create-topic", CreateTopic::run, "Grant it CREATE on the topic", "other"),
                 new Attempt("perf", PerfTest::run, "ClusterAuthorizationException", LOAD.split(" ")),
                 new Attempt("find-controller", FindController::run, "Grant it DESCRIBE on the cluster"),
-                new Attempt(
-                        "kill-node",
-                        KillNode::run,
-                        "The cluster denied the request: Cluster authorization failed",
-                        EXTERNAL),
+                new Attempt("kill-node", KillNode::run, "the principal needs DESCRIBE on the cluster", EXTERNAL),
                 new Attempt("watch-isr", WatchIsr::run, "the principal needs DESCRIBE on the cluster", "--once"),
                 new Attempt(
                         "resilient-producer",

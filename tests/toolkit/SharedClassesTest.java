@@ -16,25 +16,25 @@ class SharedClassesTest {
     private static final Pattern NESTED_TYPE = Pattern.compile("(?m)^    public (?:[a-z]+ )+([A-Z][a-z]\\w+)");
 
     private static final String IN_EVERY_SCRIPT =
-            "Clients ClusterNodes ConnectedAdmin ConnectionOptions Contact ControlCharacters Daemons"
+            "ArgumentExpander Clients ClusterNodes ConnectionOptions Contact ControlCharacters Daemons"
                     + " Endpoint EventFile Exit Failures HelpLayout InputParser Invocation KafkaSecrets LabCluster"
                     + " MaskedStream NodeClient NodeView Output PortState Runner SecretValue Secrets"
                     + " StandardStream TerminalWidth";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "CreateTopic, Numbers Phrases",
-        "PerfTest, Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
+        "CreateTopic, ConnectedAdmin Numbers Phrases",
+        "PerfTest, ConnectedAdmin Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
                 + " PartitionReplicas PartitionState Phrases ReleasablePipe StallDiagnosis Terminal",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
                 + " Observations QuorumSample QuorumStatus",
-        "KillNode, Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap MinIsrs"
+        "KillNode, ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap MinIsrs"
                 + " NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState"
                 + " ProgramSecrets QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
-        "WatchIsr, AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
+        "WatchIsr, ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumSample QuorumStatus Reassignments StatusArea",
-        "ResilientProducer, Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"
+        "ResilientProducer, ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"
                 + " OutputQueue PartitionReplicas PartitionState Phrases ReleasablePipe StallDiagnosis"
     })
     void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {

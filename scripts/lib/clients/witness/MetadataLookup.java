@@ -47,7 +47,7 @@ class MetadataLookup {
     private volatile boolean isClosed;
 
     MetadataLookup(Cli.Common common) {
-        this(() -> common.admin(), common.options.timeout.dividedBy(OFFSET_TIMEOUT_DIVISOR));
+        this(() -> common.lastingAdmin(), common.options.timeout.dividedBy(OFFSET_TIMEOUT_DIVISOR));
     }
 
     MetadataLookup(Supplier<Admin> adminFactory, Duration offsetTimeout) {

@@ -15,7 +15,6 @@ import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
-import scripts.lib.core.kafka.QuorumStatus;
 
 /** Watches the metadata quorum. If it has a leader, this also waits for proof that each node is alive. */
 final class QuorumQuery {
@@ -93,7 +92,7 @@ final class QuorumQuery {
         var none = new FindController.NoController(
                 state.votersWhosePort(port -> port == PortState.RESPONDS),
                 state.votersWhosePort(port -> port != PortState.RESPONDS),
-                state.status() == QuorumStatus.LOST);
+                state.isLostAtTimeout());
         String message = FindController.explain(none).replaceFirst("\\.$", "");
         if (voters.isEmpty()) {
             message =

@@ -90,7 +90,14 @@ public class Cli extends ExitCodes {
             Runner runner = new Runner(script, this, options);
             runner.limitCleanupTo(() -> patience);
             Numbers.registerConverters(runner.commandLine);
-            if (runner.commandLine.getCommandSpec().args().stream().anyMatch(Runner::isProgram)) {
+            new LibraryHelp().install(runner.commandLine);
+            adaptAdvice = message -> Invocation.adaptFiles(runner.adaptAdviceWithRuntime(message));
+
+            CommandLine.Model.CommandSpec command = runner.commandLine.getCommandSpec();
+            if (command.positionalParameters().stream().anyMatch(ProgramSecrets::isProgram)) {
+                runner.expander = ArgumentExpander.upToProgram();
+            }
+            if (command.args().stream().anyMatch(ProgramSecrets::isProgram)) {
                 runner.secretFinder = new ProgramSecrets(secrets)::collectTyped;
             }
 
@@ -110,7 +117,7 @@ public class Cli extends ExitCodes {
             step.listener = stepListener;
             step.secrets = secrets;
             step.logs = logs;
-            step.optionsForAdvice = optionsForAdvice;
+            step.adaptAdvice = adaptAdvice;
 
             step.options.bootstrapServer = options.bootstrapServer;
             step.options.commandConfig = options.commandConfig;
@@ -219,11 +226,20 @@ public class Cli extends ExitCodes {
             return constructor.create(own.properties(), own.timeout(), own.clusterName());
         }
 
-        /** An experiment may pause the client's broker later, so a request moves on after Kafka's usual timeout. */
         public Admin admin() {
+            return ConnectedAdmin.open(adminClients()).admin();
+        }
+
+        /** Returns a client that can outlive the failure of all brokers. */
+        public Admin lastingAdmin() {
+            return ConnectedAdmin.openLasting(adminClients()).admin();
+        }
+
+        /** An experiment may pause the client's broker later, so a request moves on after Kafka's usual timeout. */
+        private Clients adminClients() {
             Clients clients = clients();
             clients.properties().putIfAbsent("request.timeout.ms", DEFAULT_REQUEST_TIMEOUT_MS);
-            return ConnectedAdmin.open(clients).admin();
+            return clients;
         }
 
         /** Ends the command with the reason unless a broker responds. */

@@ -201,7 +201,7 @@ public final class ClusterObserver implements AutoCloseable {
     private void askNode(Route route, NodeLine.Request request) {
         // A node can return with another address.
         for (Route old : List.copyOf(lines.keySet())) {
-            if (old.purpose == Purpose.PORT && old.id == route.id && !old.equals(route)) {
+            if (old.id == route.id && old.isController == route.isController && !old.address.equals(route.address)) {
                 lines.remove(old).close();
             }
         }

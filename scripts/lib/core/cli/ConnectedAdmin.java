@@ -5,6 +5,7 @@ package scripts.lib.core.cli;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
@@ -18,12 +19,21 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
     private static final int FIRST_ATTEMPT_MS = 5_000;
 
-    /** The broker may fail just after it has responded, so this starts over until the timeout. */
     public static ConnectedAdmin open(Clients clients) {
+        return open(clients, broker -> create(clients, broker));
+    }
+
+    /** This client returns to the user's addresses if it loses every broker that it knows. */
+    public static ConnectedAdmin openLasting(Clients clients) {
+        return open(clients, broker -> create(clients));
+    }
+
+    /** The broker may fail just after it has responded, so this starts over until the timeout. */
+    private static ConnectedAdmin open(Clients clients, Function<Node, Admin> factory) {
         long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
         for (int attempt = 1; ; attempt++) {
             try (Contact contact = Contact.withBroker(clients)) {
-                Admin admin = create(clients, contact.node());
+                Admin admin = factory.apply(contact.node());
                 try {
                     turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
                     return new ConnectedAdmin(admin, contact);
@@ -40,19 +50,15 @@ public record ConnectedAdmin(Admin admin, Contact contact) implements AutoClosea
         }
     }
 
-    /**
-     * Each request gets the whole timeout. The properties may be a producer's, whose retries mean something else.
-     */
     public static Admin create(Clients clients, Node broker) {
-        Properties config = clients.propertiesWith(Map.of(
-                "bootstrap.servers",
-                Endpoint.address(broker),
-                "default.api.timeout.ms",
-                clients.timeoutMs(),
-                "retries",
-                Integer.MAX_VALUE,
-                "metadata.recovery.strategy",
-                "none"));
+        return create(clients.with(
+                Map.of("bootstrap.servers", Endpoint.address(broker), "metadata.recovery.strategy", "none")));
+    }
+
+    /** Each request gets the whole timeout. A producer's setting for the retries must not apply here. */
+    private static Admin create(Clients clients) {
+        Properties config = clients.propertiesWith(
+                Map.of("default.api.timeout.ms", clients.timeoutMs(), "retries", Integer.MAX_VALUE));
 
         // The client rejects a request timeout that exceeds the timeout of the whole call.
         config.merge(

@@ -107,8 +107,14 @@ public class ConnectionOptions {
                 && typed.matchedOptions().stream().anyMatch(option -> commandConfig.equals(option.getValue()))) {
             options.addAll(List.of("--command-config", commandConfig.toString()));
         }
+        return options;
+    }
+
+    /** Also returns the options that say where the nodes run. */
+    List<String> optionsWithRuntimeFor(String command, CommandLine.ParseResult typed) {
+        List<String> options = optionsFor(command, typed);
         for (String name : List.of("--runtime", "--data-dir")) {
-            if (command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
+            if (typed != null && command.matches(NODE_COMMANDS) && typed.hasMatchedOption(name)) {
                 options.addAll(List.of(
                         name, typed.matchedOption(name).originalStringValues().get(0)));
             }

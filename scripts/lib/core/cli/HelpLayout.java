@@ -6,8 +6,6 @@ import static java.util.stream.Collectors.*;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
 import java.util.*;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -17,7 +15,7 @@ import picocli.CommandLine;
  * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
  * min.insync.replicas at their dots.
  */
-public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+public class HelpLayout implements CommandLine.IHelpSectionRenderer {
     /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
     @Retention(RetentionPolicy.RUNTIME)
     public @interface Group {
@@ -38,8 +36,8 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
     private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
-    static void install(CommandLine line) {
-        line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+    void install(CommandLine line) {
+        line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", this));
     }
 
     @Override
@@ -76,9 +74,10 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     }
 
     /** Adds the required options to picocli's abbreviated synopsis. */
-    private static String usage(CommandLine.Help help) {
+    private String usage(CommandLine.Help help) {
         if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-            return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
+            return USAGE_PREFIX
+                    + Invocation.adaptCommands(help.customSynopsis()).replace(System.lineSeparator(), "\n");
         }
 
         String required = help.commandSpec().options().stream()
@@ -89,7 +88,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
     }
 
-    private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+    private Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
         Map<String, String> rows = new LinkedHashMap<>();
         for (var parameter : command.positionalParameters()) {
             if (!parameter.hidden()) {
@@ -97,23 +96,8 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
             }
         }
 
-        Map<Class<?>, String> titles = new HashMap<>();
         for (var option : command.options()) {
-            String title = DEFAULT_GROUP;
-            Optional<String> mixinTitle = mixinTitle(command, option);
-            if (mixinTitle.isPresent()) {
-                title = mixinTitle.get();
-            } else if (option.usageHelp() || option.versionHelp()) {
-                title = COMMON_GROUP;
-            } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                if (element.isAnnotationPresent(Group.class)) {
-                    titles.put(
-                            member.getDeclaringClass(),
-                            element.getAnnotation(Group.class).value());
-                }
-                title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
-            }
-
+            String title = mixinTitle(command, option).orElseGet(() -> titleOf(option));
             if (!option.hidden()) {
                 rows.merge(title, row(label(option), option.description()), String::concat);
             }
@@ -122,6 +106,13 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         // The common options come last, wherever the command declares them.
         Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
         return rows;
+    }
+
+    /**
+     * Returns the group of an option that no mixin has put into one. This is called in the order of the options.
+     */
+    String titleOf(CommandLine.Model.OptionSpec option) {
+        return option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
     }
 
     /**
@@ -152,14 +143,14 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     }
 
     /** The description starts on the next line if the label is too long. */
-    private static String row(String label, String[] description) {
+    private String row(String label, String[] description) {
         String start = "  " + label;
         String text = wrap(DESCRIPTION_COLUMN, description);
         boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
         return fits ? start + text.substring(start.length()) : start + "\n" + text;
     }
 
-    private static String wrap(int indent, String... paragraphs) {
+    private String wrap(int indent, String... paragraphs) {
         StringBuilder text = new StringBuilder();
         for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
             String line = (" ".repeat(indent) + paragraph).stripTrailing();
@@ -172,7 +163,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     }
 
     /** The texts in picocli's annotations are format strings. */
-    private static String expand(String text) {
-        return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+    String expand(String text) {
+        return Invocation.adaptCommands(text.replace("%n", "\n").replace("%%", "%"));
     }
 }

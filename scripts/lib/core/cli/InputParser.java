@@ -6,12 +6,10 @@ import static java.nio.charset.StandardCharsets.*;
 import static scripts.lib.core.cli.ExitCodes.*;
 
 import java.io.*;
-import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.function.*;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
@@ -67,54 +65,6 @@ public final class InputParser {
         return Stream.of(arguments)
                 .map(word -> word.startsWith(PROTECTED_PREFIX) ? word.substring(PROTECTED_PREFIX.length()) : word)
                 .toList();
-    }
-
-    /**
-     * Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text.
-     *
-     * @param runsProgram true if the words after "--" are a program and its own arguments. Among those, only a
-     *     doubled "@" before the name of an existing file changes, and becomes a single one.
-     */
-    static String[] expandFiles(Consumer<String> onEmptyFile, boolean runsProgram, String... arguments) {
-        List<String> expanded = new ArrayList<>();
-        Predicate<List<String>> isInProgram =
-                before -> runsProgram && before.contains("--") && before.indexOf("--") < before.size() - 1;
-        for (String argument : arguments) {
-            // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
-            boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
-            String word = isEscapedFile ? argument.substring(1) : argument;
-            new Expansion(expanded, isInProgram, onEmptyFile, new HashSet<>()).add(word);
-        }
-        return expanded.toArray(String[]::new);
-    }
-
-    private record Expansion(
-            List<String> words,
-            Predicate<List<String>> isInProgram,
-            Consumer<String> onEmptyFile,
-            Set<String> filesRead) {
-        void add(String argument) {
-            if (isInProgram.test(words)) {
-                words.add(argument);
-            } else if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
-                words.add(argument.replaceFirst("^@@", "@"));
-            } else if (filesRead.add(argument)) {
-                List<String> stored = readArguments(argument);
-                if (stored.isEmpty()) {
-                    onEmptyFile.accept(argument);
-                }
-                stored.forEach(this::add);
-            }
-        }
-    }
-
-    private static List<String> readArguments(String argument) {
-        try {
-            byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
-            return splitArguments(decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset())));
-        } catch (IOException e) {
-            throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
-        }
     }
 
     /** Replaces "-" with the words on stdin. */

@@ -16,7 +16,11 @@ public final class Invocation {
     private static final String LAUNCHER = "./jbang";
 
     /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
-    private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+    private static final Pattern LAUNCHER_COMMAND =
+            Pattern.compile("(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)");
+
+    private static final Pattern CHOICE_OF_CLUSTER = Pattern.compile(
+            "( -b| --bootstrap-server|bootstrap\\.servers| --command-config| --data-dir| --runtime)[ =]\\S");
 
     /** Matches the files of the repository that messages refer to. */
     private static final Pattern OWN_FILE = Pattern.compile("(?<![\\w./-])(docs/(guides|reference|results)/[a-z-]+\\.md"
@@ -36,44 +40,43 @@ public final class Invocation {
 
     /** Adapts the commands and paths in a message for the screen. Don't use it for JSON or for stored text. */
     public static String adapt(String message) {
-        String javaCommand = System.getProperty("sun.java.command", "");
-        return OWN_FILE.matcher(adaptCommands(message))
-                .replaceAll(file ->
-                        javaCommand.contains(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+        return adaptFiles(adaptCommands(message));
     }
 
-    /** Inserts options after the name of each suggested command, unless the suggestion has its own address. */
-    static String addOptions(String message, Function<String, List<String>> optionsOfCommand) {
-        if (!message.contains(LAUNCHER) || mayQuoteLauncher()) {
+    static String adaptFiles(String message) {
+        return OWN_FILE.matcher(message)
+                .replaceAll(file -> isTyped(file.group()) ? "$0" : Matcher.quoteReplacement(locate(file.group())));
+    }
+
+    static String adaptCommands(String message) {
+        return adaptCommands(message, name -> List.of());
+    }
+
+    /** Each suggested command also gets the given options, unless it chooses its own cluster. */
+    static String adaptCommands(String message, Function<String, List<String>> optionsOfCommand) {
+        if (isTyped(LAUNCHER)) {
             return message;
         }
 
-        String lacksAddress = "(?!.*(?: -b| --bootstrap-server|bootstrap\\.servers"
-                + "| --command-config| --data-dir| --runtime)[ =]\\S)";
-        return Pattern.compile(LAUNCHER_COMMAND + lacksAddress).matcher(message).replaceAll(suggestion -> {
+        return LAUNCHER_COMMAND.matcher(message).replaceAll(suggestion -> {
             String name = suggestion.group(1);
-            return Matcher.quoteReplacement(command(name, optionsOfCommand.apply(name)));
+            StringJoiner command = new StringJoiner(" ").add(howToStart(name));
+            if (!CHOICE_OF_CLUSTER.matcher(message).find(suggestion.end())) {
+                optionsOfCommand.apply(name).forEach(option -> command.add(quote(option)));
+            }
+            return Matcher.quoteReplacement(command.toString());
         });
     }
 
     /** Adapts the result of {@link #command}, but none of its arguments. */
     public static String adaptCommand(String command) {
-        int end = (command + " ").indexOf(' ', LAUNCHER.length() + 1);
-        return end < 0 ? command : rewrite(command.substring(0, end)) + command.substring(end);
+        Matcher start = LAUNCHER_COMMAND.matcher(command);
+        return start.lookingAt() ? howToStart(start.group(1)) + command.substring(start.end()) : command;
     }
 
-    /** Leaves the message alone if it may quote the launcher from the user's own arguments. */
-    static String adaptCommands(String message) {
-        return mayQuoteLauncher() ? message : rewrite(message);
-    }
-
-    private static boolean mayQuoteLauncher() {
-        return System.getProperty("sun.java.command", "").contains(LAUNCHER);
-    }
-
-    private static String rewrite(String message) {
-        Matcher commands = Pattern.compile(LAUNCHER_COMMAND).matcher(message);
-        return commands.replaceAll(command -> Matcher.quoteReplacement(howToStart(command.group(1))));
+    /** A message may quote the user's own arguments, and those must stay as they are. */
+    private static boolean isTyped(String text) {
+        return System.getProperty("sun.java.command", "").contains(text);
     }
 
     /** JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER. */

@@ -6,6 +6,7 @@ import java.util.*;
 import java.util.regex.*;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.ConfigDef;
+import picocli.CommandLine;
 
 /** Finds the secrets in Kafka's settings and in addresses. Every command uses this finder. */
 public record KafkaSecrets(Secrets secrets) {
@@ -33,6 +34,15 @@ public record KafkaSecrets(Secrets secrets) {
         return SECRET_NAME.matcher(name).find()
                 || AdminClientConfig.configDef().configKeys().values().stream()
                         .anyMatch(key -> key.type == ConfigDef.Type.PASSWORD && name.endsWith(key.name));
+    }
+
+    /** Searches the arguments, and keeps the names among the parsed values visible. */
+    void addTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> parsed) {
+        parsed.stream()
+                .flatMap(argument -> argument.stringValues().stream())
+                .filter(Secrets.NAME.asMatchPredicate())
+                .forEach(secrets.typedNames::add);
+        addArguments(arguments);
     }
 
     /** No command has an option such as --password, but the usage error would repeat its value. */

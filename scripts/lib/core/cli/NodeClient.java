@@ -153,8 +153,13 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
-        var metadata = (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        MetadataResponse metadata = metadata(timeoutMs);
         return new NodeView(Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+    }
+
+    /** Returns the metadata without any topics. */
+    public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
+        return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
     }
 
     private static List<Node> sorted(Map<Integer, Node> nodesById) {

@@ -9,10 +9,10 @@ import scripts.lib.core.kafka.PortState;
 /** Sends one request at a time to a node, on its own thread, so that a silent node delays no other. */
 public final class NodeLine {
     /**
-     * A network fault can leave a connection dead for good, so it is replaced after this long. Each timeout doubles
-     * it.
+     * The first request gets the whole timeout. Later, a network fault can leave the connection dead for good, so
+     * it is replaced after twice the time of the previous request, and this much more.
      */
-    private static final int FIRST_TIMEOUT_MS = 10_000;
+    private static final int EXTRA_TIMEOUT_MS = 10_000;
 
     private static final long BACKOFF_AFTER_FAILURE_NANOS = 200_000_000;
     private static final long BACKOFF_AFTER_REJECTION_NANOS = 5_000_000_000L;
@@ -30,6 +30,7 @@ public final class NodeLine {
      */
     private final List<Clients> settings = new ArrayList<>();
 
+    private final int extraTimeoutMs;
     private final int maxTimeoutMs;
     private volatile NodeClient client;
     private int timeoutMs;
@@ -38,8 +39,9 @@ public final class NodeLine {
 
     NodeLine(Clients clients, Node node, boolean isController, Contact contact) {
         this.node = node;
-        timeoutMs = contact.extend(FIRST_TIMEOUT_MS);
-        maxTimeoutMs = Math.max(timeoutMs, clients.timeoutMs());
+        extraTimeoutMs = contact.extend(EXTRA_TIMEOUT_MS);
+        maxTimeoutMs = Math.max(extraTimeoutMs, clients.timeoutMs());
+        timeoutMs = maxTimeoutMs;
         settings.add(clients);
         if (isController && !clients.protocol().equals("PLAINTEXT")) {
             settings.add(clients.with(Map.of("security.protocol", "PLAINTEXT")));
@@ -72,6 +74,7 @@ public final class NodeLine {
         PortState state = PortState.SILENT;
         for (int attempt = 0; attempt < settings.size(); attempt++) {
             long startNanos = System.nanoTime();
+            boolean hasTimedOut;
             try {
                 client = client == null ? new NodeClient(settings.get(0), node) : client;
                 return request.send(client, timeoutMs);
@@ -79,10 +82,12 @@ public final class NodeLine {
                 state = state == PortState.REJECTS ? state : e.problem.state();
             } catch (InterruptedException | RuntimeException closedOrInvalid) {
                 break;
+            } finally {
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                hasTimedOut = elapsedMs >= timeoutMs;
+                timeoutMs = (int) Math.min(2 * elapsedMs + extraTimeoutMs, maxTimeoutMs);
             }
 
-            boolean hasTimedOut = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= timeoutMs;
-            timeoutMs = hasTimedOut ? (int) Math.min(2L * timeoutMs, maxTimeoutMs) : timeoutMs;
             if (hasTimedOut || !state.acceptsConnections() || settings.size() == 1 || client.wasServed) {
                 break;
             }

@@ -59,8 +59,8 @@ public class Output {
     /** Writes the events. A command that must not wait for a slow disk gives this job to another thread. */
     public Executor writer = Runnable::run;
 
-    /** Returns the options that a suggested command needs to reach the same cluster. */
-    Function<String, List<String>> optionsForAdvice = command -> List.of();
+    /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
+    UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
     // A command may replace out and err with writers that draw a progress bar.
     PrintWriter originalOut;
@@ -107,8 +107,7 @@ public class Output {
         String message = values.length == 0 ? format : String.format(Locale.ROOT, format, values);
 
         // Wrapping could separate a secret from the name that marks it, so the stream would mask it too late.
-        String masked = secrets.hideInOwnText(Invocation.addOptions(message, optionsForAdvice));
-        String text = Invocation.adapt(printable(masked));
+        String text = printable(secrets.hideInOwnText(adaptAdvice.apply(message)));
         err.println(text.length() <= ALWAYS_FITTING_COLUMNS ? text : TerminalWidth.wrap(text, errorWidth()));
     }
 

@@ -49,13 +49,20 @@ public final class ProgramSecrets {
 
     /** Searches the command's own arguments. The environment matters only if one of them is a program. */
     void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
-        List<CommandLine.Model.ArgSpec> programs =
-                matched.stream().filter(Runner::isProgram).toList();
+        var ownOptions =
+                matched.stream().filter(argument -> !isProgram(argument)).toList();
+        new KafkaSecrets(secrets).addTyped(List.of(), ownOptions);
+
+        var programs = matched.stream().filter(ProgramSecrets::isProgram).toList();
         for (var program : programs) {
             addArguments(Stream.concat(Stream.of("--"), program.stringValues().stream())
                     .toList());
         }
         collect(arguments, programs.isEmpty() ? Map.of() : System.getenv());
+    }
+
+    static boolean isProgram(CommandLine.Model.ArgSpec argument) {
+        return argument.paramLabel().equals("COMMAND");
     }
 
     public void collect(List<String> arguments, Map<String, String> environment) {

@@ -22,7 +22,8 @@ public final class Runner {
     private final Output output;
     private final ConnectionOptions connection;
     private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
-    private Consumer<String> onEmptyFile = argument -> {};
+
+    ArgumentExpander expander = new ArgumentExpander();
 
     /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
     BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
@@ -37,23 +38,25 @@ public final class Runner {
                 .setExecutionStrategy(this::execute)
                 .setParameterExceptionHandler(this::explainUsage)
                 .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-        HelpLayout.install(commandLine);
+        new HelpLayout().install(commandLine);
 
         // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
         connection.secrets = output.secrets;
-        secretFinder = (arguments, matched) -> new KafkaSecrets(output.secrets).addArguments(arguments);
-        output.optionsForAdvice = name -> connection.optionsFor(name, commandLine.getParseResult());
+        secretFinder = new KafkaSecrets(output.secrets)::addTyped;
+        output.adaptAdvice = message ->
+                Invocation.adaptCommands(message, name -> connection.optionsFor(name, commandLine.getParseResult()));
+    }
+
+    /** Like the default for the advice, but keeps --runtime and --data-dir too. */
+    String adaptAdviceWithRuntime(String message) {
+        return Invocation.adaptCommands(
+                message, name -> connection.optionsWithRuntimeFor(name, commandLine.getParseResult()));
     }
 
     /** Sets how long Ctrl-C waits for the command. The limit may depend on options that aren't parsed yet. */
     public void limitCleanupTo(Supplier<Duration> timeout) {
         cleanupTimeout = timeout;
-    }
-
-    /** Reports each @FILE that contains no arguments, because a default may be the wrong substitute for them. */
-    public void onEmptyArgumentFile(Consumer<String> listener) {
-        onEmptyFile = listener;
     }
 
     /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
@@ -71,8 +74,9 @@ public final class Runner {
 
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
-            String[] expanded = expand(InputParser.unprotect(args).toArray(String[]::new));
-            int code = commandLine.setExpandAtFiles(false).execute(expanded);
+            List<String> typed = InputParser.unprotect(args);
+            List<String> expanded = commandLine.isExpandAtFiles() ? expander.expand(typed) : typed;
+            int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
             output.closeEvents();
             if (isLost(out) && code == OK) {
                 throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
@@ -93,12 +97,6 @@ public final class Runner {
         }
     }
 
-    private String[] expand(String... args) {
-        boolean runsProgram =
-                commandLine.getCommandSpec().positionalParameters().stream().anyMatch(Runner::isProgram);
-        return commandLine.isExpandAtFiles() ? InputParser.expandFiles(onEmptyFile, runsProgram, args) : args;
-    }
-
     private int execute(CommandLine.ParseResult parsed) {
         String logLevel = output.verbose ? "info" : "off";
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
@@ -117,20 +115,10 @@ public final class Runner {
         }
     }
 
-    static boolean isProgram(CommandLine.Model.ArgSpec argument) {
-        return argument.paramLabel().equals("COMMAND");
-    }
-
     void collectSecrets(CommandLine.ParseResult parsed) {
-        var matched = parsed.matchedArgs().stream().distinct().toList();
-        matched.stream()
-                .filter(argument -> !isProgram(argument))
-                .flatMap(argument -> argument.stringValues().stream())
-                .filter(Secrets.NAME.asMatchPredicate())
-                .forEach(output.secrets.typedNames::add);
-
         new KafkaSecrets(output.secrets).addSetting(connection.bootstrapServer);
-        secretFinder.accept(parsed.originalArgs(), matched);
+        secretFinder.accept(
+                parsed.originalArgs(), parsed.matchedArgs().stream().distinct().toList());
     }
 
     /** A failed write to a pipe or a socket only means that its reader has finished. */

@@ -49,6 +49,12 @@ public record ClusterState(
         };
     }
 
+    /** A command whose time is up can't wait for the stall that confirms a loss, so closed ports are enough. */
+    public boolean isLostAtTimeout() {
+        int closed = votersWhosePort(port -> port == PortState.CLOSED).size();
+        return status == QuorumStatus.LOST || (status.isLeaderless() && closed > 0 && closed * 2 >= voters.size());
+    }
+
     /** Returns the voters whose ports match. A combined node has its client port, as only that may be reachable. */
     public List<Node> votersWhosePort(Predicate<PortState> condition) {
         return voters.stream()

@@ -78,7 +78,7 @@ public final class MatrixCluster {
     }
 
     Admin admin() throws Exception {
-        return cluster.common.admin();
+        return cluster.common.lastingAdmin();
     }
 
     void say(String format, Object... args) {

@@ -61,7 +61,7 @@ public final class UserGroup {
 
     /** Starts the members, and waits until every partition is assigned. */
     public void start(ExecutorService background) throws Exception {
-        admin = cluster.common.admin();
+        admin = cluster.common.lastingAdmin();
         groupOffsets = new GroupOffsets(admin, groupId, topic, false);
         partitionCount = groupOffsets.ends(OffsetSpec.latest()).size();
 

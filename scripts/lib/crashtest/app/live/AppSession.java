@@ -81,7 +81,7 @@ public final class AppSession {
         this.setup = setup;
         this.connection = connection;
         this.history = history;
-        admin = connection.admin();
+        admin = connection.lastingAdmin();
         topicRequests = new TopicRequests(admin);
         groupCoordinators = Coordinators.startGroups(admin);
         int partitionCount = createTopics();

@@ -85,7 +85,7 @@ class HelpLayoutTest {
     @Test
     void laysOutExamplesAndGroupsOfOptions() {
         CommandLine line = new CommandLine(new Demo());
-        HelpLayout.install(line);
+        new LibraryHelp().install(line);
 
         assertEquals("""
             Examples:

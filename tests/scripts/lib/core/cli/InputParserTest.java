@@ -115,7 +115,7 @@ class InputParserTest {
 
         assertEquals(
                 List.of("--topic", "caf\u00e9 \u0431", "\u0431", "@literal", "@missing"),
-                List.of(InputParser.expandFiles(empty -> {}, false, "@" + file, "@missing")));
+                new ArgumentExpander().expand(List.of("@" + file, "@missing")));
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class InputParserTest {
 
         assertEquals(
                 List.of("--json", "--", "java", "@" + own, "@" + own, "@@x"),
-                List.of(InputParser.expandFiles(empty -> {}, true, "@" + options, "@@" + own, "@@x")));
+                ArgumentExpander.upToProgram().expand(List.of("@" + options, "@@" + own, "@@x")));
     }
 
     @ParameterizedTest

@@ -1,0 +1,53 @@
+package scripts.lib.core.cli;
+
+import static scripts.lib.core.cli.ExitCodes.*;
+
+import java.io.*;
+import java.nio.charset.Charset;
+import java.nio.file.*;
+import java.util.*;
+
+/** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+public class ArgumentExpander {
+    /** This expander reads no file among the arguments of the program that follows "--". */
+    static ArgumentExpander upToProgram() {
+        return new ArgumentExpander() {
+            @Override
+            void add(String argument, List<String> words, Set<String> filesRead) {
+                if (words.contains("--") && words.indexOf("--") < words.size() - 1) {
+                    words.add(argument);
+                } else {
+                    super.add(argument, words, filesRead);
+                }
+            }
+        };
+    }
+
+    List<String> expand(List<String> arguments) {
+        List<String> words = new ArrayList<>();
+        for (String argument : arguments) {
+            // Before version 0.139, JBang turns @@FILE into @FILE. Later versions pass it on.
+            boolean isEscapedFile = argument.startsWith("@@") && new File(argument.substring(2)).canRead();
+            add(isEscapedFile ? argument.substring(1) : argument, words, new HashSet<>());
+        }
+        return words;
+    }
+
+    void add(String argument, List<String> words, Set<String> filesRead) {
+        if (!argument.matches("@[^@].*") || !new File(argument.substring(1)).canRead()) {
+            words.add(argument.replaceFirst("^@@", "@"));
+        } else if (filesRead.add(argument)) {
+            read(argument).forEach(stored -> add(stored, words, filesRead));
+        }
+    }
+
+    List<String> read(String argument) {
+        try {
+            byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+            String text = InputParser.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+            return InputParser.splitArguments(text);
+        } catch (IOException e) {
+            throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+        }
+    }
+}

@@ -2198,15 +2198,15 @@ public class ResilientProducer implements Callable<Integer> {
         private static final int FIRST_ATTEMPT_MS = 5_000;
 
         public static ConnectedAdmin open(Clients clients) {
-            return open(clients, broker -> create(clients, broker));
+            return open(clients, contact -> create(clients, contact.node()));
         }
 
         /** The broker may fail just after it has responded, so this starts over until the timeout. */
-        private static ConnectedAdmin open(Clients clients, Function<Node, Admin> factory) {
+        private static ConnectedAdmin open(Clients clients, Function<Contact, Admin> factory) {
             long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
             for (int attempt = 1; ; attempt++) {
                 try (Contact contact = Contact.withBroker(clients)) {
-                    Admin admin = factory.apply(contact.node());
+                    Admin admin = factory.apply(contact);
                     try {
                         turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
                         return new ConnectedAdmin(admin, contact);
@@ -2464,7 +2464,7 @@ public class ResilientProducer implements Callable<Integer> {
          * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
          */
         public static Contact withBroker(Clients clients) {
-            Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+            Contact bootstrap = first(clients, bootstrapNodes(clients), EndpointType.BROKER);
             List<Node> brokers = bootstrap.view.nodes().stream()
                     .filter(broker -> !broker.isFenced())
                     .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
@@ -2485,6 +2485,22 @@ public class ResilientProducer implements Callable<Integer> {
                 boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
                 throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
             }
+        }
+
+        /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
+        static List<Node> bootstrapNodes(Clients clients) {
+            List<Node> typed = Endpoint.parse(clients.addresses());
+            String lookup =
+                    clients.properties().getProperty("client.dns.lookup", "").strip();
+            if (!lookup.startsWith("resolve_canonical")) {
+                return typed;
+            }
+
+            var resolved = ClientUtils.parseAndValidateAddresses(
+                    typed.stream().map(Endpoint::address).toList(), lookup);
+            return resolved.stream()
+                    .map(address -> new Node(-1, address.getHostString(), address.getPort()))
+                    .toList();
         }
 
         /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
@@ -2544,9 +2560,10 @@ public class ResilientProducer implements Callable<Integer> {
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
-                        boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
-                        problem = isLasting && e.problem.equals(Endpoint.SILENT)
-                                ? explainSilence(client.node)
+                        // A listener without TLS disconnects at once. A paused one would log the probe as a failed
+                        // login.
+                        problem = attempt == MIN_ATTEMPTS && e.problem.equals(Endpoint.SILENT)
+                                ? explainDisconnects(client.node)
                                 : e.problem;
                     }
 
@@ -2560,7 +2577,7 @@ public class ResilientProducer implements Callable<Integer> {
                 }
             }
 
-            private Endpoint.Problem explainSilence(Node node) {
+            private Endpoint.Problem explainDisconnects(Node node) {
                 boolean lacksTls =
                         clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
                 String text = "security.protocol requires TLS, but the listener doesn't use it";
@@ -2636,6 +2653,9 @@ public class ResilientProducer implements Callable<Integer> {
                 "nothing is listening there. Start a cluster with"
                         + " './jbang cluster up', or specify your own with --bootstrap-server");
 
+        public static final Problem NO_ROUTE =
+                new Problem(PortState.NO_ROUTE, "the host doesn't respond. Check the address and any firewall");
+
         private static final int PROBE_TIMEOUT_MS = 2_000;
         private static final int TLS_ALERT = 0x15;
 
@@ -2676,7 +2696,7 @@ public class ResilientProducer implements Callable<Integer> {
         static Problem explain(Node node, String protocol) {
             PortState port = knock(node);
             if (port != PortState.OPEN) {
-                return new Problem(port, CLOSED.text);
+                return port == PortState.CLOSED ? CLOSED : NO_ROUTE;
             }
 
             int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);
@@ -4128,6 +4148,7 @@ public class ResilientProducer implements Callable<Integer> {
             Exit exit = Failures.toExit(problem, connection.clusterName());
             output.say("%s", exit.getMessage());
             if (exit.code == UNREACHABLE
+                    && exit.getMessage().contains(connection.bootstrapServer)
                     && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
                     && !LabCluster.isAt(connection.bootstrapServer)
                     && LabCluster.isRunning()) {

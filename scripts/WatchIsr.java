@@ -276,7 +276,7 @@ public class WatchIsr implements Callable<Integer> {
             dedicated.removeAll(ClusterNodes.ids(state.brokers()));
             Map<Integer, Port> nodes = new TreeMap<>();
             state.ports().forEach((id, port) -> nodes.put(id, Port.of(port)));
-            nodes.keySet().removeAll(state.hiddenControllers());
+            nodes.keySet().removeIf(id -> state.hiddenControllers().contains(id) || state.portOf(id) == PortState.OPEN);
 
             // The list of brokers omits those without this listener and, before Kafka 4.0, the fenced ones.
             Set<Integer> unfenced = new TreeSet<>();
@@ -892,8 +892,7 @@ public class WatchIsr implements Callable<Integer> {
                     return new Poller(connection.get(), settings);
                 } catch (Contact.Unreachable e) {
                     boolean mayStart = settings.waitsForCluster
-                            && e.problems.stream()
-                                    .anyMatch(problem -> problem.text().equals(Endpoint.CLOSED.text()));
+                            && (e.problems.contains(Endpoint.CLOSED) || e.problems.contains(Endpoint.NO_ROUTE));
                     if (!mayStart || System.nanoTime() - deadlineNanos > 0) {
                         throw e;
                     }
@@ -2245,7 +2244,7 @@ public class WatchIsr implements Callable<Integer> {
             Observations.PortHistory port = seen.historyOf(id);
             if (port.pendingSinceMs < nowMs - patienceMs(id, port)) {
                 return PortState.SILENT;
-            } else if (port.latest == PortState.OPEN) {
+            } else if (port.latest == PortState.OPEN && !isQuorumWithheld()) {
                 // A dedicated controller's port is left alone while the leader hears from that controller.
                 return seen.sample
                                 .filter(quorum -> quorum.followers().contains(id))
@@ -2256,6 +2255,14 @@ public class WatchIsr implements Callable<Integer> {
 
             // A controller needn't accept the credentials for the brokers, and only a running one can reject them.
             return port.latest == PortState.REJECTS && !isBroker(id) ? PortState.RESPONDS : port.latest;
+        }
+
+        /** No description will come, so an open port is all that can be known about a dedicated controller. */
+        private boolean isQuorumWithheld() {
+            return switch (seen.reply) {
+                case DENIED, FAILED, UNSUPPORTED -> true;
+                case NONE, LEADER, NO_LEADER -> false;
+            };
         }
 
         private long patienceMs(int id, Observations.PortHistory port) {
@@ -2675,7 +2682,7 @@ public class WatchIsr implements Callable<Integer> {
         public void onNodeResponded(int id, NodeView view, long nowMs) {
             // Once every node has failed, a new cluster on the same ports takes the place of the old one.
             boolean isOtherCluster = !view.isController() && !view.clusterId().equals(clusterId);
-            if (!view.mayComeFrom(id) || (isOtherCluster && !brokers.stream().allMatch(this::hasFailed))) {
+            if (!view.mayComeFrom(id) || (isOtherCluster && !haveAllBrokersFailed())) {
                 onNodeReacted(id, PortState.SILENT);
                 return;
             }
@@ -2705,6 +2712,14 @@ public class WatchIsr implements Callable<Integer> {
             if (view.offset() > highest) {
                 advanceFromMs = Math.max(advanceFromMs, port.answeredRequestMs);
                 advanceToMs = nowMs;
+            }
+        }
+
+        public void onBootstrapResponded(NodeView view) {
+            if (haveAllBrokersFailed()
+                    && !view.isController()
+                    && view.clusterId().equals(clusterId)) {
+                brokers = view.nodes();
             }
         }
 
@@ -2770,8 +2785,9 @@ public class WatchIsr implements Callable<Integer> {
             return ports.computeIfAbsent(id, any -> new PortHistory());
         }
 
-        private boolean hasFailed(Node node) {
-            return latestReaction(node.id()).hasFailed();
+        public boolean haveAllBrokersFailed() {
+            return brokers.stream()
+                    .allMatch(broker -> latestReaction(broker.id()).hasFailed());
         }
 
         private long highestOffset() {
@@ -3298,7 +3314,8 @@ public class WatchIsr implements Callable<Integer> {
         private enum Purpose {
             PORT,
             QUORUM,
-            VOTERS
+            VOTERS,
+            BOOTSTRAP
         }
 
         private record Route(Purpose purpose, int id, String address, boolean isController) {
@@ -3363,6 +3380,13 @@ public class WatchIsr implements Callable<Integer> {
             }
             askQuorum(state);
 
+            // Before version 4.0, the list omits fenced brokers, and those may be the only ones that return.
+            if (seen.haveAllBrokersFailed()) {
+                Endpoint.parse(clients.addresses())
+                        .forEach(node ->
+                                start(Route.toBroker(Purpose.BOOTSTRAP, node), this::bootstrapAgain, port -> () -> {}));
+            }
+
             try {
                 CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
                         .get(waitMs, TimeUnit.MILLISECONDS);
@@ -3399,11 +3423,10 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private void askNode(Route route, NodeLine.Request request) {
-            // A node can return with another address.
+            // A node can return with another address, and only one of its ports is asked at a time.
             for (Route old : List.copyOf(lines.keySet())) {
-                if (old.id == route.id
-                        && old.isController == route.isController
-                        && !old.address.equals(route.address)) {
+                boolean isRival = old.purpose == Purpose.PORT || old.isController == route.isController;
+                if (old.id == route.id && isRival && !old.address.equals(route.address)) {
                     lines.remove(old).close();
                 }
             }
@@ -3420,6 +3443,12 @@ public class WatchIsr implements Callable<Integer> {
             NodeView view = client.describe(timeoutMs);
             long atMs = nowMs();
             return () -> seen.onNodeResponded(client.node.id(), view, atMs);
+        }
+
+        private Runnable bootstrapAgain(NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            NodeView view = client.describe(timeoutMs);
+            return () -> seen.onBootstrapResponded(view);
         }
 
         private Runnable knock(NodeClient client, int timeoutMs) {
@@ -3481,9 +3510,7 @@ public class WatchIsr implements Callable<Integer> {
                     };
                 }
             } catch (UnsupportedVersionException e) {
-                return route.isController
-                        ? () -> {}
-                        : () -> seen.onQuorumReplied(Observations.Reply.UNSUPPORTED, askedMs, askedMs);
+                errors = Set.of(Errors.UNSUPPORTED_VERSION);
             }
 
             long atMs = nowMs();
@@ -3498,8 +3525,10 @@ public class WatchIsr implements Callable<Integer> {
             if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
                     && route.isController == contact.view().isController()) {
                 return Optional.of(Observations.Reply.DENIED);
-            } else if (route.isController || errors.contains(Errors.UNSUPPORTED_VERSION)) {
+            } else if (route.isController) {
                 return Optional.empty();
+            } else if (errors.contains(Errors.UNSUPPORTED_VERSION)) {
+                return Optional.of(Observations.Reply.UNSUPPORTED);
             } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER)) {
                 return Optional.of(Observations.Reply.NO_LEADER);
             }
@@ -3595,15 +3624,15 @@ public class WatchIsr implements Callable<Integer> {
         private static final int FIRST_ATTEMPT_MS = 5_000;
 
         public static ConnectedAdmin open(Clients clients) {
-            return open(clients, broker -> create(clients, broker));
+            return open(clients, contact -> create(clients, contact.node()));
         }
 
         /** The broker may fail just after it has responded, so this starts over until the timeout. */
-        private static ConnectedAdmin open(Clients clients, Function<Node, Admin> factory) {
+        private static ConnectedAdmin open(Clients clients, Function<Contact, Admin> factory) {
             long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
             for (int attempt = 1; ; attempt++) {
                 try (Contact contact = Contact.withBroker(clients)) {
-                    Admin admin = factory.apply(contact.node());
+                    Admin admin = factory.apply(contact);
                     try {
                         turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
                         return new ConnectedAdmin(admin, contact);
@@ -3848,7 +3877,7 @@ public class WatchIsr implements Callable<Integer> {
          * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
          */
         public static Contact withBroker(Clients clients) {
-            Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+            Contact bootstrap = first(clients, bootstrapNodes(clients), EndpointType.BROKER);
             List<Node> brokers = bootstrap.view.nodes().stream()
                     .filter(broker -> !broker.isFenced())
                     .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
@@ -3869,6 +3898,22 @@ public class WatchIsr implements Callable<Integer> {
                 boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
                 throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
             }
+        }
+
+        /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
+        static List<Node> bootstrapNodes(Clients clients) {
+            List<Node> typed = Endpoint.parse(clients.addresses());
+            String lookup =
+                    clients.properties().getProperty("client.dns.lookup", "").strip();
+            if (!lookup.startsWith("resolve_canonical")) {
+                return typed;
+            }
+
+            var resolved = ClientUtils.parseAndValidateAddresses(
+                    typed.stream().map(Endpoint::address).toList(), lookup);
+            return resolved.stream()
+                    .map(address -> new Node(-1, address.getHostString(), address.getPort()))
+                    .toList();
         }
 
         /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
@@ -3928,9 +3973,10 @@ public class WatchIsr implements Callable<Integer> {
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
-                        boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
-                        problem = isLasting && e.problem.equals(Endpoint.SILENT)
-                                ? explainSilence(client.node)
+                        // A listener without TLS disconnects at once. A paused one would log the probe as a failed
+                        // login.
+                        problem = attempt == MIN_ATTEMPTS && e.problem.equals(Endpoint.SILENT)
+                                ? explainDisconnects(client.node)
                                 : e.problem;
                     }
 
@@ -3944,7 +3990,7 @@ public class WatchIsr implements Callable<Integer> {
                 }
             }
 
-            private Endpoint.Problem explainSilence(Node node) {
+            private Endpoint.Problem explainDisconnects(Node node) {
                 boolean lacksTls =
                         clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
                 String text = "security.protocol requires TLS, but the listener doesn't use it";
@@ -4020,6 +4066,9 @@ public class WatchIsr implements Callable<Integer> {
                 "nothing is listening there. Start a cluster with"
                         + " './jbang cluster up', or specify your own with --bootstrap-server");
 
+        public static final Problem NO_ROUTE =
+                new Problem(PortState.NO_ROUTE, "the host doesn't respond. Check the address and any firewall");
+
         private static final int PROBE_TIMEOUT_MS = 2_000;
         private static final int TLS_ALERT = 0x15;
 
@@ -4060,7 +4109,7 @@ public class WatchIsr implements Callable<Integer> {
         static Problem explain(Node node, String protocol) {
             PortState port = knock(node);
             if (port != PortState.OPEN) {
-                return new Problem(port, CLOSED.text);
+                return port == PortState.CLOSED ? CLOSED : NO_ROUTE;
             }
 
             int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);
@@ -5421,6 +5470,7 @@ public class WatchIsr implements Callable<Integer> {
             Exit exit = Failures.toExit(problem, connection.clusterName());
             output.say("%s", exit.getMessage());
             if (exit.code == UNREACHABLE
+                    && exit.getMessage().contains(connection.bootstrapServer)
                     && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
                     && !LabCluster.isAt(connection.bootstrapServer)
                     && LabCluster.isRunning()) {

@@ -61,6 +61,11 @@ public final class ClusterStatus {
         if (!LocalNode.isOpen(running.port)) return "starting";
 
         cluster.connect(common);
+        if (!running.spec.isBroker() && !common.protocol().equals("PLAINTEXT")) {
+            // A controller would reject the client's credentials, and log a failed authentication.
+            return mode.equals("pause") ? "paused" : "up";
+        }
+
         Node port = new Node(-1, "localhost", running.port);
         return NodeClient.check(common.clients(), port, RESPONSE_TIMEOUT_MS).hasFailed() ? "paused" : "up";
     }

@@ -70,7 +70,8 @@ public final class ClusterObserver implements AutoCloseable {
     private enum Purpose {
         PORT,
         QUORUM,
-        VOTERS
+        VOTERS,
+        BOOTSTRAP
     }
 
     private record Route(Purpose purpose, int id, String address, boolean isController) {
@@ -154,6 +155,13 @@ public final class ClusterObserver implements AutoCloseable {
         }
         askQuorum(state);
 
+        // Before version 4.0, the list omits fenced brokers, and those may be the only ones that return.
+        if (seen.haveAllBrokersFailed()) {
+            Endpoint.parse(clients.addresses())
+                    .forEach(node ->
+                            start(Route.toBroker(Purpose.BOOTSTRAP, node), this::bootstrapAgain, port -> () -> {}));
+        }
+
         try {
             CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new)).get(waitMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
@@ -199,9 +207,10 @@ public final class ClusterObserver implements AutoCloseable {
     }
 
     private void askNode(Route route, NodeLine.Request request) {
-        // A node can return with another address.
+        // A node can return with another address, and only one of its ports is asked at a time.
         for (Route old : List.copyOf(lines.keySet())) {
-            if (old.id == route.id && old.isController == route.isController && !old.address.equals(route.address)) {
+            boolean isRival = old.purpose == Purpose.PORT || old.isController == route.isController;
+            if (old.id == route.id && isRival && !old.address.equals(route.address)) {
                 lines.remove(old).close();
             }
         }
@@ -217,6 +226,11 @@ public final class ClusterObserver implements AutoCloseable {
         NodeView view = client.describe(timeoutMs);
         long atMs = nowMs();
         return () -> seen.onNodeResponded(client.node.id(), view, atMs);
+    }
+
+    private Runnable bootstrapAgain(NodeClient client, int timeoutMs) throws NodeClient.Failure, InterruptedException {
+        NodeView view = client.describe(timeoutMs);
+        return () -> seen.onBootstrapResponded(view);
     }
 
     private Runnable knock(NodeClient client, int timeoutMs) {
@@ -277,9 +291,7 @@ public final class ClusterObserver implements AutoCloseable {
                 };
             }
         } catch (UnsupportedVersionException e) {
-            return route.isController
-                    ? () -> {}
-                    : () -> seen.onQuorumReplied(Observations.Reply.UNSUPPORTED, askedMs, askedMs);
+            errors = Set.of(Errors.UNSUPPORTED_VERSION);
         }
 
         long atMs = nowMs();
@@ -294,8 +306,10 @@ public final class ClusterObserver implements AutoCloseable {
         if (errors.contains(Errors.CLUSTER_AUTHORIZATION_FAILED)
                 && route.isController == contact.view().isController()) {
             return Optional.of(Observations.Reply.DENIED);
-        } else if (route.isController || errors.contains(Errors.UNSUPPORTED_VERSION)) {
+        } else if (route.isController) {
             return Optional.empty();
+        } else if (errors.contains(Errors.UNSUPPORTED_VERSION)) {
+            return Optional.of(Observations.Reply.UNSUPPORTED);
         } else if (errors.contains(Errors.NOT_LEADER_OR_FOLLOWER)) {
             return Optional.of(Observations.Reply.NO_LEADER);
         }

@@ -18,22 +18,30 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  */
 public record ConnectedAdmin(Admin admin, Contact contact) implements AutoCloseable {
     private static final int FIRST_ATTEMPT_MS = 5_000;
+    private static final int PROBE_TIMEOUT_MS = 1_000;
 
     public static ConnectedAdmin open(Clients clients) {
-        return open(clients, broker -> create(clients, broker));
+        return open(clients, contact -> create(clients, contact.node()));
     }
 
-    /** This client returns to the user's addresses if it loses every broker that it knows. */
+    /** If this client loses every broker that it knows, it returns to all addresses that have responded now. */
     public static ConnectedAdmin openLasting(Clients clients) {
-        return open(clients, broker -> create(clients));
+        return open(clients, contact -> {
+            List<Node> known = new ArrayList<>(Endpoint.parse(clients.addresses()));
+            known.removeAll(NodeClient.findSilent(clients, known, contact.extend(PROBE_TIMEOUT_MS)));
+            known.add(contact.node());
+            String addresses = String.join(
+                    ",", known.stream().map(Endpoint::address).distinct().toList());
+            return create(clients.with(Map.of("bootstrap.servers", addresses)));
+        });
     }
 
     /** The broker may fail just after it has responded, so this starts over until the timeout. */
-    private static ConnectedAdmin open(Clients clients, Function<Node, Admin> factory) {
+    private static ConnectedAdmin open(Clients clients, Function<Contact, Admin> factory) {
         long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
         for (int attempt = 1; ; attempt++) {
             try (Contact contact = Contact.withBroker(clients)) {
-                Admin admin = factory.apply(contact.node());
+                Admin admin = factory.apply(contact);
                 try {
                     turnTo(admin, contact.node(), attempt * contact.extend(FIRST_ATTEMPT_MS));
                     return new ConnectedAdmin(admin, contact);

@@ -5,6 +5,7 @@ import static scripts.lib.core.cli.ExitCodes.*;
 
 import java.util.*;
 import java.util.concurrent.*;
+import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
@@ -51,7 +52,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
      * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
      */
     public static Contact withBroker(Clients clients) {
-        Contact bootstrap = first(clients, Endpoint.parse(clients.addresses()), EndpointType.BROKER);
+        Contact bootstrap = first(clients, bootstrapNodes(clients), EndpointType.BROKER);
         List<Node> brokers = bootstrap.view.nodes().stream()
                 .filter(broker -> !broker.isFenced())
                 .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))
@@ -71,6 +72,22 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
             boolean isRejected = e.problems.stream().anyMatch(problem -> problem.state() == PortState.REJECTS);
             throw isRejected ? e : new Unreachable(clients, Set.of(new Endpoint.Problem(PortState.NO_ROUTE, text)));
         }
+    }
+
+    /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
+    static List<Node> bootstrapNodes(Clients clients) {
+        List<Node> typed = Endpoint.parse(clients.addresses());
+        String lookup =
+                clients.properties().getProperty("client.dns.lookup", "").strip();
+        if (!lookup.startsWith("resolve_canonical")) {
+            return typed;
+        }
+
+        var resolved = ClientUtils.parseAndValidateAddresses(
+                typed.stream().map(Endpoint::address).toList(), lookup);
+        return resolved.stream()
+                .map(address -> new Node(-1, address.getHostString(), address.getPort()))
+                .toList();
     }
 
     /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
@@ -128,8 +145,11 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                     }
                     problem = Endpoint.CONTROLLER;
                 } catch (NodeClient.Failure e) {
-                    boolean isLasting = attempt == MIN_ATTEMPTS || millisSince(firstNanos) > clients.timeoutMs();
-                    problem = isLasting && e.problem.equals(Endpoint.SILENT) ? explainSilence(client.node) : e.problem;
+                    // A listener without TLS disconnects at once. A paused one would log the probe as a failed
+                    // login.
+                    problem = attempt == MIN_ATTEMPTS && e.problem.equals(Endpoint.SILENT)
+                            ? explainDisconnects(client.node)
+                            : e.problem;
                 }
 
                 if (!problem.equals(Endpoint.SILENT)
@@ -142,7 +162,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
             }
         }
 
-        private Endpoint.Problem explainSilence(Node node) {
+        private Endpoint.Problem explainDisconnects(Node node) {
             boolean lacksTls =
                     clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
             String text = "security.protocol requires TLS, but the listener doesn't use it";

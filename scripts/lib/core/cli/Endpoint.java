@@ -22,6 +22,9 @@ public final class Endpoint {
             "nothing is listening there. Start a cluster with"
                     + " './jbang cluster up', or specify your own with --bootstrap-server");
 
+    public static final Problem NO_ROUTE =
+            new Problem(PortState.NO_ROUTE, "the host doesn't respond. Check the address and any firewall");
+
     private static final int PROBE_TIMEOUT_MS = 2_000;
     private static final int TLS_ALERT = 0x15;
 
@@ -62,7 +65,7 @@ public final class Endpoint {
     static Problem explain(Node node, String protocol) {
         PortState port = knock(node);
         if (port != PortState.OPEN) {
-            return new Problem(port, CLOSED.text);
+            return port == PortState.CLOSED ? CLOSED : NO_ROUTE;
         }
 
         int firstByte = protocol.endsWith("SSL") ? -1 : firstResponseByte(node);

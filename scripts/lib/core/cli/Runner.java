@@ -177,6 +177,7 @@ public final class Runner {
         Exit exit = Failures.toExit(problem, connection.clusterName());
         output.say("%s", exit.getMessage());
         if (exit.code == UNREACHABLE
+                && exit.getMessage().contains(connection.bootstrapServer)
                 && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))
                 && !LabCluster.isAt(connection.bootstrapServer)
                 && LabCluster.isRunning()) {

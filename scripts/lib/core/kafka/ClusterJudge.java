@@ -147,7 +147,7 @@ public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence)
         Observations.PortHistory port = seen.historyOf(id);
         if (port.pendingSinceMs < nowMs - patienceMs(id, port)) {
             return PortState.SILENT;
-        } else if (port.latest == PortState.OPEN) {
+        } else if (port.latest == PortState.OPEN && !isQuorumWithheld()) {
             // A dedicated controller's port is left alone while the leader hears from that controller.
             return seen.sample.filter(quorum -> quorum.followers().contains(id)).isPresent()
                     ? PortState.RESPONDS
@@ -156,6 +156,14 @@ public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence)
 
         // A controller needn't accept the credentials for the brokers, and only a running one can reject them.
         return port.latest == PortState.REJECTS && !isBroker(id) ? PortState.RESPONDS : port.latest;
+    }
+
+    /** No description will come, so an open port is all that can be known about a dedicated controller. */
+    private boolean isQuorumWithheld() {
+        return switch (seen.reply) {
+            case DENIED, FAILED, UNSUPPORTED -> true;
+            case NONE, LEADER, NO_LEADER -> false;
+        };
     }
 
     private long patienceMs(int id, Observations.PortHistory port) {

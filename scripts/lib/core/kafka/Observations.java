@@ -98,7 +98,7 @@ public final class Observations {
     public void onNodeResponded(int id, NodeView view, long nowMs) {
         // Once every node has failed, a new cluster on the same ports takes the place of the old one.
         boolean isOtherCluster = !view.isController() && !view.clusterId().equals(clusterId);
-        if (!view.mayComeFrom(id) || (isOtherCluster && !brokers.stream().allMatch(this::hasFailed))) {
+        if (!view.mayComeFrom(id) || (isOtherCluster && !haveAllBrokersFailed())) {
             onNodeReacted(id, PortState.SILENT);
             return;
         }
@@ -128,6 +128,12 @@ public final class Observations {
         if (view.offset() > highest) {
             advanceFromMs = Math.max(advanceFromMs, port.answeredRequestMs);
             advanceToMs = nowMs;
+        }
+    }
+
+    public void onBootstrapResponded(NodeView view) {
+        if (haveAllBrokersFailed() && !view.isController() && view.clusterId().equals(clusterId)) {
+            brokers = view.nodes();
         }
     }
 
@@ -193,8 +199,8 @@ public final class Observations {
         return ports.computeIfAbsent(id, any -> new PortHistory());
     }
 
-    private boolean hasFailed(Node node) {
-        return latestReaction(node.id()).hasFailed();
+    public boolean haveAllBrokersFailed() {
+        return brokers.stream().allMatch(broker -> latestReaction(broker.id()).hasFailed());
     }
 
     private long highestOffset() {

@@ -234,6 +234,10 @@ class ClusterJudgeEvidenceTest {
 
         assertEquals(PortState.UNKNOWN, at(1_000).portOf(13));
         assertEquals(Set.of(1, 2, 3, 13), at(1_000).ports().keySet());
+
+        // No further evidence can arrive, so a command must not wait for it.
+        seen.onQuorumReplied(Reply.DENIED, 2_000, 2_000);
+        assertEquals(PortState.OPEN, at(2_000).portOf(13));
     }
 
     @Test
@@ -302,5 +306,16 @@ class ClusterJudgeEvidenceTest {
     void aBrokerIsDeadOnlyIfItsPortAndTheControllerAgree(
             boolean isFenced, PortState port, BrokerState.Fetching fetching, BrokerState expected) {
         assertEquals(expected, BrokerState.of(isFenced, port, fetching));
+    }
+
+    @Test
+    void aBootstrapAddressSuppliesTheBrokersOnlyAfterAllKnownOnesHaveFailed() {
+        NodeView returned = new NodeView("cluster", 0, nodes(4), false);
+        seen.onBootstrapResponded(returned);
+        assertEquals(BROKERS, at(0).brokers());
+
+        react(1_000, PortState.CLOSED, 1, 2, 3);
+        seen.onBootstrapResponded(returned);
+        assertEquals(nodes(4), at(1_000).brokers());
     }
 }

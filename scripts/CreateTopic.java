@@ -56,7 +56,7 @@ import picocli.CommandLine.TypeConversionException;
  * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
  * doesn't get an UnknownTopicOrPartitionException.
  *
- * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
  * connects to the cluster and lets this file run alone.
  */
 @Command(
@@ -915,8 +915,10 @@ public class CreateTopic implements Callable<Integer> {
      *
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
      */
-    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    public record NodeView(
+            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -1637,6 +1639,8 @@ public class CreateTopic implements Callable<Integer> {
                 return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof SslAuthenticationException) {
+                return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
             } else if (e instanceof AuthenticationException) {
                 return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
@@ -2369,11 +2373,13 @@ public class CreateTopic implements Callable<Integer> {
                 apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
             } catch (UnsupportedVersionException e) {
                 // A server may accept this request only in the handshake.
-                return readMetadata(-1, timeoutMs);
+                return readMetadata(-1, false, timeoutMs);
             }
 
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                    || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
             if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -2383,16 +2389,24 @@ public class CreateTopic implements Callable<Integer> {
                         .setIncludeFencedBrokers(!isController);
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
-                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                    return new NodeView(
+                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
                 }
             }
-            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+            return isController
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
-        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+        private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+                throws Failure, InterruptedException {
             MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
-                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+                    Objects.toString(metadata.clusterId(), ""),
+                    offset,
+                    sorted(metadata.brokersById()),
+                    false,
+                    isApacheKafka);
         }
 
         /** Returns the metadata without any topics. */

@@ -79,6 +79,7 @@ public class Health implements Callable<Integer> {
         common.emit("health", HealthEvent.fields(health, forecast));
         if (!common.json) {
             print(new HealthScreen(health), forecast);
+            health.notes().forEach(note -> common.say("Note: %s", note));
         }
         return forecast.map(RestartForecast::exitCode).orElseGet(health::exitCode);
     }

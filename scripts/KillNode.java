@@ -23,6 +23,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.*;
 import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.core.*;
 import com.github.dockerjava.core.DockerClientConfigDelegate;
@@ -56,6 +57,7 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
@@ -79,7 +81,7 @@ import picocli.CommandLine.TypeConversionException;
  * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
  * asks Kafka whether the quorum and the partitions would survive.
  *
- * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
  * connects to the cluster and lets this file run alone.
  */
 @Command(
@@ -163,9 +165,9 @@ public class KillNode implements Callable<Integer> {
         @Option(
                 names = "--runtime",
                 paramLabel = "auto|embedded|docker|external",
-                description = "How the nodes run (default: auto). 'embedded' means local processes, 'docker' means"
-                        + " Docker containers, and 'external' means a cluster that you control with your own commands."
-                        + " 'auto' detects which kind of cluster is running.")
+                description = "How the nodes run (default: auto). 'embedded' means local processes, 'docker' means the"
+                    + " containers with the cluster's ports, and 'external' means a cluster that you control with your"
+                    + " own commands. 'auto' detects which kind of cluster is running.")
         RuntimeKind kind = RuntimeKind.AUTO;
 
         @Option(
@@ -239,6 +241,7 @@ public class KillNode implements Callable<Integer> {
         accessOptions.warnAboutUnused(output::say);
         Injector injector = accessOptions
                 .access()
+                .withOtherContainers()
                 .open(connection.timeout, connection::useLocalCluster, () -> connection.resolve(output::say));
         connection.bootstrapServer = injector.addresses();
         Report report = new Report(injector.runtime());
@@ -250,6 +253,7 @@ public class KillNode implements Callable<Integer> {
             restoreNodes(injector, injector.resolveForRestore(fault.targets), report);
         } else if (dryRun) {
             Plan plan = injector.plan(fault);
+            report.nameContainers(plan.nodes);
             describeDryRun(plan).forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
@@ -289,6 +293,8 @@ public class KillNode implements Callable<Integer> {
         if (failed.isEmpty()) {
             report.sayNothingToRestore();
         }
+        failed.forEach(injector.runtime()::requireControl);
+        report.nameContainers(failed);
 
         if (dryRun) {
             failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state));
@@ -424,8 +430,10 @@ public class KillNode implements Callable<Integer> {
         /** Predicts the effects of a fault without changing anything. */
         public Plan plan(Fault fault) throws Exception {
             List<Target> known = runtime.nodes();
-            List<Target> nodes = new Selector(clients, known).select(fault.targets);
+            List<Target> nodes = select(known, fault.targets);
             for (Target node : nodes) {
+                runtime.requireControl(node);
+                runtime.requireReversible(node, fault.mode);
                 if (node.state == State.DOWN || node.state == fault.mode.lastingState) {
                     String advice = "To restore it, run './jbang start-node " + node.id + "'.";
                     throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
@@ -486,7 +494,9 @@ public class KillNode implements Callable<Integer> {
             }
 
             long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-            PortState port = NodeClient.check(clients, node.toNode(), (int) Math.min(remainingMs, clients.timeoutMs()));
+            boolean isIdGuessed = !isExternal && node.roles.isEmpty();
+            Node address = new Node(isIdGuessed ? -1 : node.id, node.host, node.port);
+            PortState port = NodeClient.check(clients, address, (int) Math.min(remainingMs, clients.timeoutMs()));
             if (!node.isBroker()) {
                 return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
             }
@@ -494,7 +504,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         public List<Target> resolve(List<String> targets) throws Exception {
-            return new Selector(clients, runtime.nodes()).select(targets);
+            return select(runtime.nodes(), targets);
         }
 
         /** Kafka doesn't list a dedicated controller without a quorum, or a dead broker before version 4.0. */
@@ -506,7 +516,12 @@ public class KillNode implements Callable<Integer> {
                     known.add(External.target(new Node(Integer.parseInt(word), "", -1), "controller"));
                 }
             }
-            return new Selector(clients, known).select(targets);
+            return select(known, targets);
+        }
+
+        private List<Target> select(List<Target> known, List<String> words) throws Exception {
+            return new Selector(clients, known)
+                    .select(words.stream().map(runtime::translate).toList());
         }
 
         /** Returns the nodes that got a fault, including one whose fault failed or is still in progress. */
@@ -532,6 +547,17 @@ public class KillNode implements Callable<Integer> {
         /** Rejects a mode that this runtime doesn't support. */
         void require(Mode mode);
 
+        /** Refuses a node that the runtime lists, but can't act on. */
+        default void requireControl(Target node) {}
+
+        /** Refuses a fault that couldn't be undone. */
+        default void requireReversible(Target node, Mode mode) {}
+
+        /** Replaces a name that only this runtime knows with the node's ID. */
+        default String translate(String word) {
+            return word;
+        }
+
         Instant fault(Target node, Mode mode) throws Exception;
 
         Instant restore(Target node) throws Exception;
@@ -551,14 +577,14 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** The containers of the lab's Compose file. They are found by label, because others may have the same names. */
-    private static final class Docker extends DockerEngine implements NodeRuntime {
+    private static class Docker extends DockerEngine implements NodeRuntime {
         private static final String NODE_LABEL = "kraft-lab.node";
         private static final String COMPOSE_NETWORK = "kraft-lab_default";
 
         /** The Compose file gives a node this long to shut down. */
         private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-        private final Duration timeout;
+        final Duration timeout;
 
         Docker(Duration timeout) {
             super(timeout);
@@ -595,7 +621,7 @@ public class KillNode implements Callable<Integer> {
             if (container.getState().getPaused()) {
                 execute(engine.unpauseContainerCmd(container.getId()));
             }
-            if (container.getNetworkSettings().getNetworks().isEmpty()) {
+            if (isDisconnected(container)) {
                 // The disconnect has removed the published port, and the alias by which the other nodes find this one.
                 execute(engine.connectToNetworkCmd()
                         .withContainerId(container.getId())
@@ -638,7 +664,7 @@ public class KillNode implements Callable<Integer> {
             ask(timeout.plus(GRACE_PERIOD), command::exec);
         }
 
-        private InspectContainerResponse inspect(Target node) {
+        InspectContainerResponse inspect(Target node) {
             return inspectAll(NODE_LABEL + "=" + node.id).stream()
                     .findFirst()
                     .orElseThrow(() -> new Exit(FAILED, node.name + " has no container. Run 'docker compose up'."));
@@ -665,16 +691,452 @@ public class KillNode implements Callable<Integer> {
             String engineHost = uri.getScheme().equals("tcp") ? uri.getHost() : "localhost";
             String host = Utils.isBlank(System.getenv("LAB_HOST")) ? engineHost : System.getenv("LAB_HOST");
 
-            State state = container.getNetworkSettings().getNetworks().isEmpty() ? State.DISCONNECTED : State.RUNNING;
-            if (!container.getState().getRunning()) {
-                state = State.DOWN;
-            } else if (container.getState().getPaused()) {
-                state = State.PAUSED;
-            }
-
             Map<String, String> labels = container.getConfig().getLabels();
             int id = Integer.parseInt(labels.get(NODE_LABEL));
-            return new Target(id, labels.get("com.docker.compose.service"), host, port, roles, state);
+            return new Target(id, labels.get("com.docker.compose.service"), host, port, roles, stateOf(container));
+        }
+
+        static State stateOf(InspectContainerResponse container) {
+            if (!container.getState().getRunning()) {
+                return State.DOWN;
+            } else if (container.getState().getPaused()) {
+                return State.PAUSED;
+            }
+            return isDisconnected(container) ? State.DISCONNECTED : State.RUNNING;
+        }
+
+        /** Only the lab's own containers are ever disconnected, because only their networks and aliases are known. */
+        private static boolean isDisconnected(InspectContainerResponse container) {
+            return Container.labelsOf(container).containsKey(NODE_LABEL)
+                    && container.getNetworkSettings().getNetworks().isEmpty();
+        }
+    }
+
+    /** The containers of a cluster that kraft-lab didn't start. They are never removed or recreated. */
+    private static final class OtherContainers extends Docker {
+        private static final int SIGKILL_EXIT_CODE = 137;
+
+        /** Matches a container's ID, followed by its node's ID, host, port and roles. */
+        private static final Pattern REMEMBERED_NODE =
+                Pattern.compile("([^; ]+) (\\d{1,9}) (\\S+) (\\d{1,5}) ([a-z,]*)");
+
+        private final Clients clients;
+        private final Path memoryFile;
+        private final ContainerSearch search;
+        private List<Placement> placements;
+
+        OtherContainers(Clients clients, Path dataDir) {
+            super(clients.timeout());
+            this.clients = clients;
+            memoryFile = dataDir.resolveSibling("containers.properties");
+            search = new ContainerSearch(ask(timeout, this::listAll), Endpoint.parse(clients.addresses()), recall());
+        }
+
+        private List<Container> listAll() {
+            List<Container> all = new ArrayList<>();
+            for (var listed : engine.listContainersCmd().withShowAll(true).exec()) {
+                try {
+                    all.add(Container.of(
+                            engine.inspectContainerCmd(listed.getId()).exec()));
+                } catch (NotFoundException e) {
+                    // The container has been removed since it was listed.
+                }
+            }
+            return all;
+        }
+
+        boolean isEngineLocal() {
+            return !uri.getScheme().equals("tcp") || Container.isOnThisMachine(uri.getHost());
+        }
+
+        @Override
+        public List<Target> nodes() {
+            if (placements == null) {
+                placements = search.place(askKafka());
+            }
+            return placements.stream().map(Placement::node).toList();
+        }
+
+        /** A broker that was started without a quorum doesn't respond, but the others must still be startable. */
+        private List<Target> askKafka() {
+            try {
+                boolean isAnyRunning = search.atBootstrap().anyMatch(container -> container.state == State.RUNNING);
+                return isAnyRunning ? new External(clients, null, null).nodes() : List.of();
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            } catch (Contact.Unreachable e) {
+                if (search.place(List.of()).stream().allMatch(placement -> placement.node.isRunning())) {
+                    throw e;
+                }
+                return List.of();
+            }
+        }
+
+        @Override
+        public void require(Mode mode) {
+            super.require(mode);
+            if (mode == Mode.DISCONNECT) {
+                throw new Exit(USAGE, "--mode disconnect works only on the lab's own containers. Use --mode pause.");
+            }
+        }
+
+        @Override
+        public void requireControl(Target node) {
+            Container container = containerOf(node);
+            if (node.state == State.DOWN && node.isBroker() && Endpoint.knock(node.toNode()) == PortState.OPEN) {
+                String problem = "The container " + container.name + " is stopped, and another program uses its port.";
+                throw ContainerSearch.refusal(problem, List.of());
+            }
+        }
+
+        @Override
+        public void requireReversible(Target node, Mode mode) {
+            if (mode != Mode.PAUSE
+                    && Boolean.TRUE.equals(inspect(node).getHostConfig().getAutoRemove())) {
+                throw new Exit(
+                        REFUSED,
+                        "The container " + node.name
+                                + " was started with --rm, so Docker would delete it. Use --mode pause.");
+            }
+        }
+
+        /** The service kafka1 needn't run node 1. */
+        @Override
+        public String translate(String word) {
+            return placements.stream()
+                    .filter(each ->
+                            each.isCertain() && each.container().hostNames.contains(word) && !word.equals("controller"))
+                    .map(each -> String.valueOf(each.node.id))
+                    .findFirst()
+                    .orElse(word);
+        }
+
+        @Override
+        public Instant fault(Target node, Mode mode) {
+            remember();
+            return super.fault(node, mode);
+        }
+
+        @Override
+        public void requireAlive(Target node) {
+            if (stateOf(inspect(node)) == State.DOWN) {
+                throw new Exit(FAILED, node.name + " exited unexpectedly. See 'docker logs " + node.name + "'.");
+            }
+        }
+
+        @Override
+        public Optional<ImpactModel.LinkFaults> linkFaults() {
+            return Optional.empty();
+        }
+
+        @Override
+        InspectContainerResponse inspect(Target node) {
+            return ask(timeout, engine.inspectContainerCmd(containerOf(node).id)::exec);
+        }
+
+        boolean wasKilled(Target node) {
+            return Objects.equals(inspect(node).getState().getExitCodeLong(), (long) SIGKILL_EXIT_CODE);
+        }
+
+        Container containerOf(Target node) {
+            return placements.stream()
+                    .filter(each -> each.node.id == node.id)
+                    .findAny()
+                    .orElseThrow()
+                    .container();
+        }
+
+        /** Before version 4.0, Kafka forgets a dead broker's address, and a stopped cluster can't be asked at all. */
+        private void remember() {
+            String cluster = placements.stream()
+                    .filter(Placement::isCertain)
+                    .map(each -> String.join(
+                            " ",
+                            each.container().id,
+                            each.node.toNode().idString(),
+                            each.node.host,
+                            String.valueOf(each.node.port),
+                            each.node.roles))
+                    .collect(joining(";"));
+            Properties memory = readMemory();
+            nodes().stream().filter(Target::isBroker).forEach(node -> memory.put(String.valueOf(node.port), cluster));
+
+            memoryFile.toAbsolutePath().getParent().toFile().mkdirs();
+            try (OutputStream out = Files.newOutputStream(memoryFile)) {
+                memory.store(out, "For each port of a broker, the containers of its cluster");
+            } catch (IOException e) {
+                throw new Exit(FAILED, "Cannot write " + memoryFile + ": " + Failures.reason(e) + ". Fix that first.");
+            }
+        }
+
+        private Map<String, Target> recall() {
+            Properties memory = readMemory();
+            String cluster = Endpoint.parse(clients.addresses()).stream()
+                    .map(address -> memory.getProperty(String.valueOf(address.port())))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse("");
+
+            Map<String, Target> nodes = new HashMap<>();
+            REMEMBERED_NODE.matcher(cluster).results().forEach(entry -> {
+                Node node =
+                        new Node(Integer.parseInt(entry.group(2)), entry.group(3), Integer.parseInt(entry.group(4)));
+                nodes.put(entry.group(1), External.target(node, entry.group(5)));
+            });
+            return nodes;
+        }
+
+        private Properties readMemory() {
+            try {
+                return InputParser.parseProperties(Files.readAllBytes(memoryFile));
+            } catch (IOException | IllegalArgumentException missingOrDamaged) {
+                return new Properties();
+            }
+        }
+    }
+
+    /**
+     * Decides which container runs which node. A running container proves that by publishing the node's port. A
+     * stopped one must also belong to the cluster's project, because other projects may have used the same port.
+     *
+     * @param remembered the nodes at the time of the latest fault, by the IDs of their containers
+     */
+    record ContainerSearch(List<Container> all, List<Node> bootstrap, Map<String, Target> remembered) {
+        Stream<Container> atBootstrap() {
+            return all.stream().filter(container -> bootstrap.stream().anyMatch(container::publishes));
+        }
+
+        /** Returns a container that has a bootstrap port now, or else the last one that had such a port. */
+        Optional<Container> latest() {
+            return atBootstrap().max(Comparator.comparing(Container::isLive).thenComparing(Container::stoppedAt));
+        }
+
+        /** Places the nodes that Kafka lists, and adds the stopped ones that it has forgotten. */
+        List<Placement> place(List<Target> listed) {
+            List<Container> own = inOwnProjects();
+            Map<Integer, Placement> byId = new TreeMap<>();
+            listed.forEach(node -> byId.put(node.id, node.isBroker() ? placeBroker(node, own) : placeVoter(node, own)));
+
+            for (Container container : own) {
+                Target earlier = remembered.get(container.id);
+                if (earlier != null && countNodesIn(container, byId) == 0 && isVacant(earlier.id, byId)) {
+                    byId.put(earlier.id, new Placement(earlier, List.of(container)));
+                }
+            }
+            for (Container container : own) {
+                if (container.state != State.RUNNING && countNodesIn(container, byId) == 0) {
+                    brokerIn(container, guessId(container, byId), "")
+                            .map(node -> placeBroker(node, own))
+                            .filter(guess -> guess.candidates.stream().allMatch(each -> countNodesIn(each, byId) == 0))
+                            .ifPresent(guess -> byId.put(guess.node.id, guess));
+                }
+            }
+
+            // A container with the ports of several nodes is a proxy, or the nodes advertise a wrong address.
+            return byId.values().stream()
+                    .map(each -> each.candidates.size() == 1 && countNodesIn(each.candidates.get(0), byId) == 1
+                            ? each.confirmed()
+                            : each)
+                    .toList();
+        }
+
+        private List<Container> inOwnProjects() {
+            Container latest = latest().orElseThrow();
+            List<Container> current = atBootstrap()
+                    .filter(each -> each.isLive() == latest.isLive())
+                    .toList();
+            if (!latest.isLive() && remembered.containsKey(latest.id)) {
+                current = List.of(latest);
+            }
+
+            Set<String> projects = current.stream().map(Container::project).collect(toSet());
+            if (projects.size() > 1) {
+                throw refusal("The cluster's ports belong to containers of several projects.", current);
+            } else if (!latest.isLive() && !remembered.isEmpty() && !remembered.containsKey(latest.id)) {
+                throw refusal("The stopped containers with these ports aren't those of the latest fault.", current);
+            }
+            return all.stream()
+                    .filter(container -> projects.contains(container.project))
+                    .toList();
+        }
+
+        private Placement placeBroker(Target node, List<Container> own) {
+            List<Container> atPort = own.stream()
+                    .filter(container -> container.publishes(node.toNode()))
+                    .toList();
+            List<Container> live = atPort.stream().filter(Container::isLive).toList();
+            return new Placement(node, live.isEmpty() ? atPort : live);
+        }
+
+        /** A controller's port is rarely published, but the other nodes reach it by its container's name. */
+        private Placement placeVoter(Target voter, List<Container> own) {
+            List<Container> named = own.stream()
+                    .filter(container -> container.hostNames.contains(voter.host))
+                    .toList();
+            Target node = named.stream()
+                    .flatMap(container -> brokerIn(container, voter.id, "broker,controller")
+                            .or(() -> Optional.ofNullable(remembered.get(container.id)))
+                            .stream())
+                    .filter(found -> found.id == voter.id)
+                    .findAny()
+                    .orElse(voter);
+            return named.isEmpty() ? placeBroker(voter, own) : new Placement(node, named);
+        }
+
+        /** A stopped broker of which nothing is known gets the number of its service, or else the next free one. */
+        private static int guessId(Container container, Map<Integer, Placement> byId) {
+            Matcher number = Pattern.compile("\\d{1,9}$").matcher(container.service);
+            int id = number.find() ? Integer.parseInt(number.group()) : 1;
+            while (!isVacant(id, byId)) {
+                id++;
+            }
+            return id;
+        }
+
+        private static boolean isVacant(int id, Map<Integer, Placement> byId) {
+            return !byId.containsKey(id)
+                    || (byId.get(id).candidates.isEmpty() && !byId.get(id).node.isBroker());
+        }
+
+        private Optional<Target> brokerIn(Container container, int id, String roles) {
+            return bootstrap.stream()
+                    .filter(container::publishes)
+                    .findFirst()
+                    .map(address -> External.target(new Node(id, address.host(), address.port()), roles));
+        }
+
+        private static long countNodesIn(Container container, Map<Integer, Placement> byId) {
+            return byId.values().stream()
+                    .filter(placement -> placement.candidates.contains(container))
+                    .count();
+        }
+
+        static Exit refusal(String problem, List<Container> candidates) {
+            String names = candidates.stream().map(Container::name).collect(joining(", ", " (", ")"));
+            return new Exit(
+                    REFUSED,
+                    problem + " Choose the container yourself" + (candidates.isEmpty() ? "" : names)
+                            + ", with --kill-command 'docker kill CONTAINER' or --start-command 'docker start"
+                            + " CONTAINER' instead of --runtime docker.");
+        }
+    }
+
+    /** A node, and the containers that may run it. The node's state is unknown until one of them is confirmed. */
+    record Placement(Target node, List<Container> candidates) {
+        Placement confirmed() {
+            Container only = candidates.get(0);
+            return new Placement(
+                    new Target(node.id, only.name, node.host, node.port, node.roles, only.state), candidates);
+        }
+
+        boolean isCertain() {
+            return node.state != State.UNKNOWN;
+        }
+
+        Container container() {
+            if (!isCertain()) {
+                String address = node.port < 0 ? "" : " at " + Endpoint.address(node.toNode());
+                String problem = candidates.isEmpty()
+                        ? "No container on this machine matches node " + node.id + address + "."
+                        : "The container of node " + node.id + address + " is ambiguous.";
+                throw ContainerSearch.refusal(problem, candidates);
+            }
+            return candidates.get(0);
+        }
+    }
+
+    /**
+     * A container, whether or not it is running.
+     *
+     * @param project the Compose project. Without one, containers with the same network and image belong together.
+     * @param ports the TCP ports on this machine. An empty host stands for all of its addresses.
+     */
+    record Container(
+            String id,
+            String name,
+            String project,
+            String service,
+            List<String> hostNames,
+            List<Node> ports,
+            State state,
+            Instant stoppedAt) {
+        static Container of(InspectContainerResponse found) {
+            String name = found.getName().replaceFirst("^/", "");
+            String service = labelsOf(found).getOrDefault("com.docker.compose.service", name);
+            String origin = found.getConfig().getImage() + " on the network "
+                    + found.getHostConfig().getNetworkMode();
+            List<String> hostNames = new ArrayList<>(
+                    Arrays.asList(name, service, found.getConfig().getHostName()));
+            for (ContainerNetwork network : Objects.requireNonNullElse(
+                            found.getNetworkSettings().getNetworks(), Map.<String, ContainerNetwork>of())
+                    .values()) {
+                hostNames.addAll(Objects.requireNonNullElse(network.getAliases(), List.of()));
+            }
+
+            String finished = found.getState().getFinishedAt();
+            return new Container(
+                    found.getId(),
+                    name,
+                    labelsOf(found).getOrDefault("com.docker.compose.project", origin),
+                    service,
+                    hostNames,
+                    portsOf(found),
+                    Docker.stateOf(found),
+                    finished == null ? Instant.MIN : Instant.parse(finished));
+        }
+
+        static Map<String, String> labelsOf(InspectContainerResponse found) {
+            return Objects.requireNonNullElse(found.getConfig().getLabels(), Map.of());
+        }
+
+        /** A port that Docker has chosen is known only while the container runs. */
+        private static List<Node> portsOf(InspectContainerResponse found) {
+            return Stream.of(
+                            found.getHostConfig().getPortBindings(),
+                            found.getNetworkSettings().getPorts())
+                    .filter(Objects::nonNull)
+                    .flatMap(ports -> ports.getBindings().entrySet().stream())
+                    .filter(port ->
+                            port.getValue() != null && port.getKey().toString().endsWith("/tcp"))
+                    .flatMap(port -> Stream.of(port.getValue()))
+                    .filter(binding -> String.valueOf(binding.getHostPortSpec()).matches("\\d+"))
+                    .map(binding -> new Node(
+                            -1,
+                            Objects.toString(binding.getHostIp(), "").replaceFirst("^[0.:]+$", ""),
+                            Integer.parseInt(binding.getHostPortSpec())))
+                    .toList();
+        }
+
+        boolean isLive() {
+            return state != State.DOWN;
+        }
+
+        boolean publishes(Node address) {
+            return ports.stream()
+                    .filter(port -> port.port() == address.port() && isOnThisMachine(address.host()))
+                    .anyMatch(port ->
+                            port.host().isEmpty() || resolve(address.host()).containsAll(resolve(port.host())));
+        }
+
+        static boolean isOnThisMachine(String host) {
+            try {
+                for (InetAddress address : resolve(host)) {
+                    if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+                        return true;
+                    }
+                }
+                return false;
+            } catch (SocketException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private static List<InetAddress> resolve(String host) {
+            try {
+                return List.of(InetAddress.getAllByName(host));
+            } catch (UnknownHostException e) {
+                return List.of();
+            }
         }
     }
 
@@ -1132,7 +1594,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public List<Target> nodes() throws Exception {
+        public List<Target> nodes() throws InterruptedException {
             ClusterState state;
             try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
                 state = observer.awaitVoters();
@@ -1309,8 +1771,24 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** How to reach the nodes. Either command may be null. */
-    public record Access(RuntimeKind kind, Path dataDir, String killCommand, String startCommand) {
+    /**
+     * How to reach the nodes. Either command may be null.
+     *
+     * @param allowsOtherContainers whether --runtime docker also means containers that kraft-lab didn't create
+     */
+    public record Access(
+            RuntimeKind kind, Path dataDir, String killCommand, String startCommand, boolean allowsOtherContainers) {
+        /** An empty path stands for no file of client properties. */
+        private static final Path NO_FILE = Path.of("");
+
+        public Access(RuntimeKind kind, Path dataDir, String killCommand, String startCommand) {
+            this(kind, dataDir, killCommand, startCommand, false);
+        }
+
+        public Access withOtherContainers() {
+            return new Access(kind, dataDir, killCommand, startCommand, kind != RuntimeKind.EMBEDDED);
+        }
+
         public boolean isExternal() {
             return kind == RuntimeKind.EXTERNAL || killCommand != null || startCommand != null;
         }
@@ -1325,18 +1803,97 @@ public class KillNode implements Callable<Integer> {
 
             NodeRuntime runtime = kind == RuntimeKind.DOCKER ? new Docker(timeout) : findLocal(timeout);
             List<Target> nodes = runtime.nodes();
-            if (nodes.isEmpty() && kind == RuntimeKind.DOCKER) {
-                String up = "docker compose -f " + Invocation.locate("compose/compose.yaml") + " up";
-                throw new Exit(UNREACHABLE, "The lab's containers don't exist. Start them with '" + up + "'.");
-            } else if (nodes.isEmpty()) {
-                String advice = "Start one with './jbang cluster up', or use --runtime docker or --kill-command.";
-                throw new Exit(UNREACHABLE, "No local cluster was found. " + advice);
+            if (nodes.isEmpty() && !allowsOtherContainers) {
+                throw noCluster();
             }
 
             var brokers = nodes.stream().filter(Target::isBroker);
             String addresses = brokers.map(node -> node.host + ":" + node.port).collect(joining(","));
-            defaults.accept(addresses, dataDir.resolve("client.properties"));
-            return new Injector(runtime, restrictTo(addresses, runtime.kind(), connector.get()));
+            if (nodes.isEmpty()) {
+                defaults.accept(LabCluster.DEFAULT_ADDRESSES, NO_FILE);
+            } else {
+                defaults.accept(addresses, dataDir.resolve("client.properties"));
+            }
+            Clients clients = connector.get();
+
+            // The containers advertise the default addresses, even if their engine is on another machine.
+            String known =
+                    runtime.kind() == RuntimeKind.DOCKER ? addresses + "," + LabCluster.DEFAULT_ADDRESSES : addresses;
+            boolean isAddressOwn = !nodes.isEmpty() && LabCluster.leadsTo(known, clients.addresses());
+            if (isAddressOwn
+                    && !(allowsOtherContainers && Target.areAllDown(nodes) && haveOthersTakenOver(clients, runtime))) {
+                String name = clients.clusterName().replace(clients.addresses(), addresses);
+                return new Injector(
+                        runtime,
+                        new Clients(
+                                clients.propertiesWith(Map.of("bootstrap.servers", addresses)),
+                                clients.timeout(),
+                                name));
+            }
+            return new Injector(findOthers(clients, !nodes.isEmpty()), clients);
+        }
+
+        /** The lab's stopped nodes must not be started in place of another project's containers on the same ports. */
+        private boolean haveOthersTakenOver(Clients clients, NodeRuntime own) {
+            try {
+                return new OtherContainers(clients, dataDir)
+                        .search
+                        .latest()
+                        .filter(container -> container.isLive() || own.kind() == RuntimeKind.DOCKER)
+                        .filter(container -> !container.project.equals("kraft-lab"))
+                        .isPresent();
+            } catch (Exit noEngine) {
+                return false;
+            }
+        }
+
+        /** Another cluster's controller may have the ID of a local node, so the lab's own nodes are ruled out. */
+        private NodeRuntime findOthers(Clients clients, boolean hasOwnCluster) {
+            String given = clients.addresses();
+            List<Node> addresses = Endpoint.parse(given);
+            if (allowsOtherContainers && kind == RuntimeKind.DOCKER) {
+                OtherContainers others = new OtherContainers(clients, dataDir);
+                if (!addresses.stream().allMatch(address -> Container.isOnThisMachine(address.host()))) {
+                    throw new Exit(
+                            REFUSED,
+                            given + " isn't on this machine. Use --kill-command 'ssh {host} docker kill CONTAINER',"
+                                    + " and a matching --start-command.");
+                } else if (!others.isEngineLocal()) {
+                    throw ContainerSearch.refusal(
+                            "The Docker engine isn't on this machine, so its ports prove nothing.", List.of());
+                } else if (others.search.latest().isPresent()) {
+                    return others;
+                }
+            }
+
+            if (!hasOwnCluster && addresses.stream().noneMatch(address -> Endpoint.knock(address) == PortState.OPEN)) {
+                throw noCluster();
+            }
+
+            String advice = "To inject a fault into its nodes, specify --kill-command.";
+            if (allowsOtherContainers) {
+                advice += kind == RuntimeKind.DOCKER
+                        ? " No container publishes its ports."
+                        : " If they run in Docker on this machine, --runtime docker is enough.";
+            }
+            if (hasOwnCluster && given.equals(System.getenv("KAFKA_BOOTSTRAP"))) {
+                advice += " For the local cluster, unset KAFKA_BOOTSTRAP.";
+            }
+            throw hasOwnCluster
+                    ? new Exit(REFUSED, given + " isn't the local cluster. " + advice)
+                    : new Exit(UNREACHABLE, "kraft-lab didn't start the cluster at " + given + ". " + advice);
+        }
+
+        private Exit noCluster() {
+            if (kind == RuntimeKind.DOCKER) {
+                String up = "docker compose -f " + Invocation.locate("compose/compose.yaml") + " up";
+                String others =
+                        allowsOtherContainers ? " For your own containers, pass their published ports to -b." : "";
+                return new Exit(
+                        UNREACHABLE, "The lab's containers don't exist. Start them with '" + up + "'." + others);
+            }
+            String advice = "Start one with './jbang cluster up', or use --runtime docker or --kill-command.";
+            return new Exit(UNREACHABLE, "No local cluster was found. " + advice);
         }
 
         /** Prefers the cluster that is running. If neither is, the embedded one counts until 'cluster down'. */
@@ -1352,23 +1909,6 @@ public class KillNode implements Callable<Integer> {
             } catch (Exit noEngine) {
                 return embedded;
             }
-        }
-
-        /** Refuses the address of another cluster, because its controller may have the ID of a local node. */
-        private static Clients restrictTo(String addresses, RuntimeKind runtime, Clients clients) {
-            // The containers advertise the default addresses, even if their engine is on another machine.
-            String known = runtime == RuntimeKind.DOCKER ? addresses + "," + LabCluster.DEFAULT_ADDRESSES : addresses;
-            String given = clients.addresses();
-            if (!LabCluster.leadsTo(known, given)) {
-                String advice = "To inject a fault into its nodes, specify --kill-command."
-                        + (given.equals(System.getenv("KAFKA_BOOTSTRAP"))
-                                ? " For the local cluster, unset KAFKA_BOOTSTRAP."
-                                : "");
-                throw new Exit(REFUSED, given + " isn't the local cluster. " + advice);
-            }
-
-            String name = clients.clusterName().replace(clients.addresses(), addresses);
-            return new Clients(clients.propertiesWith(Map.of("bootstrap.servers", addresses)), clients.timeout(), name);
         }
     }
 
@@ -1581,7 +2121,13 @@ public class KillNode implements Callable<Integer> {
                 ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
                 List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id));
                 Topics topics = Topics.query(client.admin(), liveBrokers, ids(targets), clients.timeoutMs());
-                effects.addAll(topics.effects(before, after));
+                List<Integer> listed = ClusterNodes.ids(state.brokers());
+                if (topics.partitions.stream()
+                        .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
+                    effects.addAll(topics.effects(before, after));
+                } else {
+                    effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
+                }
             } catch (ExecutionException e) {
                 effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
             }
@@ -1612,7 +2158,7 @@ public class KillNode implements Callable<Integer> {
                     + (left < after.remainingVoters().size() ? " connected despite the cut links" : "");
 
             if (after.controller() == ImpactModel.ZOOKEEPER) {
-                String sentence = "The cluster uses ZooKeeper, so it has no KRaft quorum.";
+                String sentence = "The cluster reports no KRaft quorum.";
                 return new Effect(Risk.NONE, sentence, "zookeeper", counts);
             } else if (voters == 0) {
                 return new Effect(Risk.HARM, "The active controller and the voters are unknown.", "no-voters", counts);
@@ -1636,8 +2182,9 @@ public class KillNode implements Callable<Integer> {
      * The topics that the principal can describe.
      *
      * @param gaps the effects that describe missing evidence
+     * @param unclean the topics that allow unclean elections
      */
-    record Topics(List<PartitionReplicas> partitions, List<Effect> gaps) {
+    record Topics(List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean) {
         private static final int MAX_LISTED_TOPICS = 10;
 
         /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
@@ -1667,7 +2214,7 @@ public class KillNode implements Callable<Integer> {
 
             MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            return new Topics(partitions, gaps);
+            return new Topics(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection));
         }
 
         /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
@@ -1703,8 +2250,22 @@ public class KillNode implements Callable<Integer> {
                 effects.add(
                         new Effect(worstCase.isHarmful() ? Risk.HARM : Risk.NONE, sentence, "slow-links", List.of()));
             }
+            uncleanElections(before, after).ifPresent(effects::add);
             effects.addAll(gaps);
             return effects;
+        }
+
+        private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {
+            List<TopicPartition> atRisk = partitions.stream()
+                    .filter(each -> unclean.contains(each.topic()) && each.leavesOnlyStaleReplicas(before, after))
+                    .map(PartitionReplicas::partition)
+                    .toList();
+            String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
+            String sentence = "Acknowledged records may be lost in " + names
+                    + ", because an unclean election can promote a replica that is behind.";
+            return atRisk.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Effect(Risk.HARM, sentence, "unclean", List.of(names)));
         }
 
         private Effect effect(ImpactModel before, ImpactModel after) {
@@ -1960,9 +2521,17 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
+        void nameContainers(List<Target> nodes) {
+            if (runtime instanceof OtherContainers others) {
+                nodes.forEach(node -> output.say(
+                        "Node %d is the container %s (%s).", node.id, node.name, others.containerOf(node).project));
+            }
+        }
+
         /** On an external cluster, the user must see the impact while there is still time to press Ctrl-C. */
         @Override
         public void beforeFault(Plan plan) throws Exception {
+            nameContainers(plan.nodes);
             if (isExternal || !isTerminal) {
                 output.say("About to " + describe(plan));
             }
@@ -1989,6 +2558,12 @@ public class KillNode implements Callable<Integer> {
             String at = done.at.toString();
             Boolean confirmed = isExternal ? done.isConfirmed : null;
             output.emit("fault", new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at, confirmed));
+            if (mode == Mode.STOP && runtime instanceof OtherContainers others && others.wasKilled(node)) {
+                output.say(
+                        "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
+                                + " must use 'exec' to pass the signal on.",
+                        node.name);
+            }
             if (!done.isConfirmed) {
                 output.say(
                         "Warning: nothing shows yet that the kill command has affected %s. Either the command had no"
@@ -2019,6 +2594,9 @@ public class KillNode implements Callable<Integer> {
             runtime.nodes().stream()
                     .filter(node -> !node.isRunning())
                     .forEach(node -> output.say("However, %s is %s.", node.label(), node.state));
+            if (runtime instanceof OtherContainers) {
+                output.say("If a stopped broker wasn't found, add its port to --bootstrap-server.");
+            }
         }
     }
 
@@ -2147,6 +2725,11 @@ public class KillNode implements Callable<Integer> {
             boolean isLeaderRuledOut = isMajorityDown(seen.voters.keySet())
                     || (seen.reply == Observations.Reply.NO_LEADER && nowMs - seen.replyMs < QUORUM_RESPONSE_MS);
             long frozenMs = Math.min(unansweredMs(), stallMs.orElse(isLeaderRuledOut ? Long.MAX_VALUE : 0));
+            if (seen.reply == Observations.Reply.NO_LEADER && isMajorityDown(seen.voters.keySet())) {
+                // The last survivor describes itself as the leader for a while, although the stall has begun.
+                frozenMs = stallMs.orElse(frozenMs);
+            }
+
             var likelyVoters = seen.voters.isEmpty() ? ClusterNodes.ids(seen.brokers) : seen.voters.keySet();
             if (frozenMs > (isMajorityDown(likelyVoters) ? STALL_WITHOUT_MAJORITY_MS : MAX_ELECTION_MS)) {
                 return QuorumStatus.LOST;
@@ -2607,12 +3190,26 @@ public class KillNode implements Callable<Integer> {
      * @param inherited the topics that have no value of their own
      * @param unreported the topics for which the broker omits the setting
      * @param failures the topics whose settings couldn't be read
+     * @param policies the further settings in the same response that matter after a fault
      */
     public record MinIsrs(
             Map<String, Integer> byTopic,
             Set<String> inherited,
             Set<String> unreported,
-            Map<String, ExecutionException> failures) {
+            Map<String, ExecutionException> failures,
+            Map<String, Policy> policies) {
+        public record Policy(boolean allowsUncleanElection, boolean isCompacted) {
+            static Policy of(Function<String, ConfigEntry> settings) {
+                return new Policy(
+                        contains(settings.apply("unclean.leader.election.enable"), "true"),
+                        contains(settings.apply("cleanup.policy"), "compact"));
+            }
+
+            private static boolean contains(ConfigEntry setting, String word) {
+                return setting != null && String.valueOf(setting.value()).contains(word);
+            }
+        }
+
         private static final String NAME = "min.insync.replicas";
 
         /** Reads the settings of all the topics with one request. */
@@ -2621,11 +3218,14 @@ public class KillNode implements Callable<Integer> {
             var responses =
                     admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            MinIsrs found =
+                    new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
             for (var response : responses.values().entrySet()) {
                 String topic = response.getKey().name();
                 try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
+                    var settings = response.getValue().get();
+                    found.addTopic(topic, settings.get(NAME));
+                    found.policies.put(topic, Policy.of(settings::get));
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         found.failures.put(topic, e);
@@ -2667,7 +3267,13 @@ public class KillNode implements Callable<Integer> {
 
             Map<String, Integer> raised = new HashMap<>(byTopic);
             inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
-            return new MinIsrs(raised, inherited, unreported, failures);
+            return new MinIsrs(raised, inherited, unreported, failures, policies);
+        }
+
+        public Set<String> topicsWith(Predicate<Policy> condition) {
+            Set<String> topics = new TreeSet<>(policies.keySet());
+            topics.removeIf(topic -> !condition.test(policies.get(topic)));
+            return topics;
         }
 
         /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
@@ -2707,8 +3313,10 @@ public class KillNode implements Callable<Integer> {
      *
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
      */
-    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    public record NodeView(
+            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -3007,6 +3615,22 @@ public class KillNode implements Callable<Integer> {
                     .filter(id -> !adding.contains(id) || downBrokers.contains(id))
                     .sorted()
                     .toList();
+        }
+
+        /**
+         * Other servers may name no replicas, or leave a dead broker in the ISR. Apache Kafka omits an in-sync broker
+         * from its list only if that broker lacks the client's listener.
+         */
+        public boolean followsKafkasRules(boolean isApacheKafka, Collection<Integer> listedBrokers) {
+            return !replicas.isEmpty() && (isApacheKafka || !isOnline() || listedBrokers.containsAll(isr));
+        }
+
+        /** Returns true if the fault leaves only replicas that are behind, which an unclean election would promote. */
+        public boolean leavesOnlyStaleReplicas(ImpactModel before, ImpactModel after) {
+            List<Integer> current = liveIsr(Set.copyOf(before.downBrokers()));
+            return !current.isEmpty()
+                    && current.size() < replicas.size()
+                    && after.downBrokers().containsAll(current);
         }
 
         /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
@@ -3658,17 +4282,8 @@ public class KillNode implements Callable<Integer> {
 
         private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
                 throws NodeClient.Failure, InterruptedException {
-            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
-                    .setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(broker.node.idString())
-                    .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
-            var request = new DescribeConfigsRequest.Builder(
-                    new DescribeConfigsRequestData().setResources(List.of(resource)));
-
             Map<String, String> settings = new HashMap<>();
-            for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
-                    .data()
-                    .results()) {
+            for (var result : broker.describeSettings(List.of(STATIC_VOTERS, DYNAMIC_VOTERS), timeoutMs)) {
                 result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
             }
 
@@ -4325,6 +4940,8 @@ public class KillNode implements Callable<Integer> {
                 return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof SslAuthenticationException) {
+                return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
             } else if (e instanceof AuthenticationException) {
                 return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
@@ -5070,11 +5687,13 @@ public class KillNode implements Callable<Integer> {
                 apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
             } catch (UnsupportedVersionException e) {
                 // A server may accept this request only in the handshake.
-                return readMetadata(-1, timeoutMs);
+                return readMetadata(-1, false, timeoutMs);
             }
 
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                    || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
             if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -5084,21 +5703,42 @@ public class KillNode implements Callable<Integer> {
                         .setIncludeFencedBrokers(!isController);
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
-                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                    return new NodeView(
+                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
                 }
             }
-            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+            return isController
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
-        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+        private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+                throws Failure, InterruptedException {
             MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
-                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+                    Objects.toString(metadata.clusterId(), ""),
+                    offset,
+                    sorted(metadata.brokersById()),
+                    false,
+                    isApacheKafka);
         }
 
         /** Returns the metadata without any topics. */
         public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
             return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        }
+
+        /** Reads some settings of this client's broker. */
+        public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(
+                List<String> names, int timeoutMs) throws Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(node.idString())
+                    .setConfigurationKeys(names);
+            var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+            return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
+                    .data()
+                    .results();
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {
@@ -5611,6 +6251,15 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException | UnsupportedOperationException e) {
                 return OptionalInt.empty();
             }
+        }
+    }
+
+    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    public static final class Phrases {
+        /** Returns a phrase such as "a, b, c and 7 more". */
+        public static String firstOf(Collection<?> items, int limit) {
+            String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
+            return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
         }
     }
 

@@ -53,7 +53,7 @@ public class Nodes implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         accessOptions.warnAboutUnused(common::say);
-        KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access(), common).runtime();
+        KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access().withOtherContainers(), common).runtime();
         if (runtime.kind() != KillNode.RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
         boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED
                 && HiddenFaults.areHidden(accessOptions.access().dataDir());

@@ -74,7 +74,7 @@ import picocli.CommandLine.TypeConversionException;
  * is called coordinated omission. At a limited rate, this script therefore also measures the response time, which
  * starts when a record was due. Every record is counted, in microseconds of the monotonic clock.
  *
- * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
  * connects to the cluster and lets this file run alone.
  */
 @Command(
@@ -246,9 +246,11 @@ public class PerfTest implements Callable<Integer> {
         private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
         private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
         private Optional<Ledger> ledger = Optional.empty();
+        private Duration maxDeliveryTime;
 
         private volatile Schedule schedule;
         private volatile boolean isInterrupted;
+        private volatile boolean hasSendFailed;
         private volatile Throwable failure;
 
         /** As in Apache's tool, the run ends when the last producer has committed and closed. */
@@ -455,6 +457,7 @@ public class PerfTest implements Callable<Integer> {
                 return;
             }
 
+            hasSendFailed |= !(error instanceof BufferExhaustedException);
             failures.of(record.index).record(Kind.FAILED, waitedNanos, 1);
             String type = error.getClass().getSimpleName();
             if (errors.merge(error instanceof TimeoutException ? Result.TIMEOUT : type, 1L, Long::sum) == 1) {
@@ -546,6 +549,8 @@ public class PerfTest implements Callable<Integer> {
         private long prepare() throws Exception {
             try {
                 connect();
+                maxDeliveryTime =
+                        ClientHints.maxDeliveryTime(clients.properties()).plus(CLOSE_TIMEOUT);
                 if (pace.startAt.isPresent()) {
                     awaitStart(pace.startAt.get());
                 }
@@ -635,6 +640,9 @@ public class PerfTest implements Callable<Integer> {
                 if (nowNanos > schedule.startNanos) {
                     reportProgress(nowNanos - schedule.startNanos, silence);
                 }
+                if (meter.acknowledged() == 0 && !hasSendFailed) {
+                    giveUpIfOverdue(Duration.ofNanos(nowNanos - schedule.startNanos));
+                }
 
                 ledger.ifPresent(Ledger::collect);
                 if (nowNanos - meter.intervalStartNanos >= recording.interval.toNanos()) {
@@ -645,12 +653,24 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
+        /** Without a producer ID, the client keeps its records forever, and rejects only those that don't fit. */
+        private void giveUpIfOverdue(Duration elapsed) throws InterruptedException {
+            boolean isScheduled = !pace.duration.equals(Pace.FOREVER) && elapsed.compareTo(pace.duration) < 0;
+            if (!isScheduled && !isInterrupted && elapsed.compareTo(maxDeliveryTime) > 0) {
+                String cause = StallDiagnosis.explain(clients, workload.topics, Optional.empty());
+                stop();
+                failure = new Exit(ALL_FAILED, "No record was acknowledged in " + elapsed.toSeconds() + " s. " + cause);
+            }
+        }
+
         private void reportProgress(long elapsedNanos, Silence silence) {
             long failed = errors.values().stream().mapToLong(count -> count).sum();
             long finished = meter.acknowledged() + failed;
             long due = schedule.dueWithin(elapsedNanos);
             if (silence.hasBegun(elapsedNanos, finished, due)) {
-                listener.onSilence(workload.topics());
+                var throttling =
+                        senders.stream().flatMap(each -> ClientHints.findThrottling(each.producer.metrics()).stream());
+                listener.onSilence(workload.topics(), throttling.findFirst());
             }
 
             long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
@@ -786,7 +806,7 @@ public class PerfTest implements Callable<Integer> {
 
         default void onProgress(Progress progress) {}
 
-        default void onSilence(List<String> topics) {}
+        default void onSilence(List<String> topics, Optional<String> throttling) {}
 
         /** This is called on a client's thread, once for each type of error. */
         default void onNewError(Exception error, Duration waited) {}
@@ -1956,9 +1976,10 @@ public class PerfTest implements Callable<Integer> {
 
         /** The search for the cause has its own thread, because it would delay the intervals. */
         @Override
-        public void onSilence(List<String> topics) {
-            String notice = "Records aren't being acknowledged. ";
-            new Thread(() -> messages.accept(notice + StallDiagnosis.explain(clients, topics))).start();
+        public void onSilence(List<String> topics, Optional<String> throttling) {
+            String notice = "No record has been acknowledged since "
+                    + Output.timestamp(Instant.now().minusNanos(Silence.LIMIT_NANOS)) + ". ";
+            new Thread(() -> messages.accept(notice + StallDiagnosis.explain(clients, topics, throttling))).start();
         }
     }
 
@@ -2132,10 +2153,14 @@ public class PerfTest implements Callable<Integer> {
                         + run.latencies.count(Kind.UNANSWERED) + " more still in flight. The latencies include the"
                         + " time that in-flight records had waited so far.");
             }
+            Optional<String> throttling = ClientHints.findThrottling(result.metrics);
+            boolean hasTimeouts = result.errors.containsKey(Result.TIMEOUT);
+            if (!hasTimeouts) {
+                throttling.ifPresent(messages);
+            }
             if (run.failed() > 0) {
                 String which = run.records() == 0 ? "Every send" : run.failed() + " of " + sends + " sends";
-                boolean hasTimeouts = result.errors.containsKey(Result.TIMEOUT);
-                String cause = hasTimeouts ? " " + StallDiagnosis.explain(clients, topics) : "";
+                String cause = hasTimeouts ? " " + StallDiagnosis.explain(clients, topics, throttling) : "";
                 output.say("%s failed (%s).%s", which, Formats.errors(result), cause);
             }
             if (run.read != null) {
@@ -2342,7 +2367,7 @@ public class PerfTest implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first.
+         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -2351,7 +2376,7 @@ public class PerfTest implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY) {
+                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }
@@ -2463,12 +2488,26 @@ public class PerfTest implements Callable<Integer> {
      * @param inherited the topics that have no value of their own
      * @param unreported the topics for which the broker omits the setting
      * @param failures the topics whose settings couldn't be read
+     * @param policies the further settings in the same response that matter after a fault
      */
     public record MinIsrs(
             Map<String, Integer> byTopic,
             Set<String> inherited,
             Set<String> unreported,
-            Map<String, ExecutionException> failures) {
+            Map<String, ExecutionException> failures,
+            Map<String, Policy> policies) {
+        public record Policy(boolean allowsUncleanElection, boolean isCompacted) {
+            static Policy of(Function<String, ConfigEntry> settings) {
+                return new Policy(
+                        contains(settings.apply("unclean.leader.election.enable"), "true"),
+                        contains(settings.apply("cleanup.policy"), "compact"));
+            }
+
+            private static boolean contains(ConfigEntry setting, String word) {
+                return setting != null && String.valueOf(setting.value()).contains(word);
+            }
+        }
+
         private static final String NAME = "min.insync.replicas";
 
         /** Reads the settings of all the topics with one request. */
@@ -2477,11 +2516,14 @@ public class PerfTest implements Callable<Integer> {
             var responses =
                     admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            MinIsrs found =
+                    new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
             for (var response : responses.values().entrySet()) {
                 String topic = response.getKey().name();
                 try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
+                    var settings = response.getValue().get();
+                    found.addTopic(topic, settings.get(NAME));
+                    found.policies.put(topic, Policy.of(settings::get));
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         found.failures.put(topic, e);
@@ -2545,8 +2587,10 @@ public class PerfTest implements Callable<Integer> {
      *
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
      */
-    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    public record NodeView(
+            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -2805,7 +2849,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Parses client properties, and notices misspelled ones. */
+    /** Parses client properties, and points out what a client keeps to itself. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
         private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
@@ -2835,6 +2879,30 @@ public class PerfTest implements Callable<Integer> {
                 String unknown = "The Kafka client has no property " + name + ".";
                 correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
             }
+        }
+
+        /** A producer remembers the brokers' throttling for about a minute. */
+        public static Optional<String> findThrottling(Map<MetricName, ? extends Metric> metrics) {
+            return metrics.entrySet().stream()
+                    .filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))
+                    .map(metric -> ((Number) metric.getValue().metricValue()).longValue())
+                    .filter(delayMs -> delayMs > 0)
+                    .max(Comparator.naturalOrder())
+                    .map(delayMs ->
+                            "A quota limits this client. The brokers throttled it for up to " + delayMs + " ms.");
+        }
+
+        /**
+         * A producer that never gets its ID from the controller never expires a record, so its caller has to give up.
+         */
+        public static Duration maxDeliveryTime(Properties properties) {
+            Map<Object, Object> settings =
+                    new HashMap<>(ProducerConfig.configDef().defaultValues());
+            settings.putAll(properties);
+            return Duration.ofMillis(Stream.of("delivery.timeout.ms", "request.timeout.ms", "linger.ms")
+                    .mapToLong(
+                            name -> Long.parseLong(settings.get(name).toString().strip()))
+                    .sum());
         }
 
         static Optional<String> correct(String name) {
@@ -3503,6 +3571,8 @@ public class PerfTest implements Callable<Integer> {
                 return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof SslAuthenticationException) {
+                return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
             } else if (e instanceof AuthenticationException) {
                 return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
@@ -4244,11 +4314,13 @@ public class PerfTest implements Callable<Integer> {
                 apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
             } catch (UnsupportedVersionException e) {
                 // A server may accept this request only in the handshake.
-                return readMetadata(-1, timeoutMs);
+                return readMetadata(-1, false, timeoutMs);
             }
 
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                    || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
             if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -4258,16 +4330,24 @@ public class PerfTest implements Callable<Integer> {
                         .setIncludeFencedBrokers(!isController);
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
-                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                    return new NodeView(
+                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
                 }
             }
-            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+            return isController
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
-        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+        private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+                throws Failure, InterruptedException {
             MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
-                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+                    Objects.toString(metadata.clusterId(), ""),
+                    offset,
+                    sorted(metadata.brokersById()),
+                    false,
+                    isApacheKafka);
         }
 
         /** Returns the metadata without any topics. */
@@ -5226,6 +5306,7 @@ public class PerfTest implements Callable<Integer> {
 
         private static final int LOOKUP_MS = 3_000;
         private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int QUORUM_TIMEOUT_MS = 1_500;
         private static final int MAX_NAMES = 8;
 
         private final Clients clients;
@@ -5234,6 +5315,8 @@ public class PerfTest implements Callable<Integer> {
         private final List<PartitionReplicas> partitions = new ArrayList<>();
         private int probeTimeoutMs = PROBE_TIMEOUT_MS;
         private boolean isMinIsrDenied;
+        private boolean isTopicMissing;
+        private boolean isQuorumSilent;
 
         private StallDiagnosis(Clients clients, List<String> topics) {
             this.clients = clients;
@@ -5241,11 +5324,11 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
-        public static String explain(Clients clients, List<String> topics) {
+        public static String explain(Clients clients, List<String> topics, Optional<String> clientFinding) {
             StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
             try {
                 diagnosis.readMetadata();
-                return diagnosis.describeCause(diagnosis.findSilentAddresses());
+                return diagnosis.describeCause(diagnosis.findSilentAddresses(), clientFinding);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return "The search for the cause was interrupted.";
@@ -5268,8 +5351,26 @@ public class PerfTest implements Callable<Integer> {
                 isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
                 MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
                 partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+                isQuorumSilent = isQuorumSilent(client);
             } catch (ExecutionException | RuntimeException e) {
                 // The bootstrap addresses can still be probed.
+                isTopicMissing = e.getCause() instanceof UnknownTopicOrPartitionException;
+            }
+        }
+
+        /** A request that is denied or unsupported says nothing about the quorum. */
+        private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
+            try {
+                var options = new DescribeMetadataQuorumOptions()
+                        .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
+                return client.admin()
+                                .describeMetadataQuorum(options)
+                                .quorumInfo()
+                                .get()
+                                .leaderId()
+                        < 0;
+            } catch (ExecutionException e) {
+                return e.getCause() instanceof RetriableException;
             }
         }
 
@@ -5290,7 +5391,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-        private String describeCause(List<String> silentAddresses) {
+        private String describeCause(List<String> silentAddresses, Optional<String> clientFinding) {
             List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
             List<String> sentences = new ArrayList<>();
             describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
@@ -5305,10 +5406,17 @@ public class PerfTest implements Callable<Integer> {
             if (!silentAddresses.isEmpty()) {
                 sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
             }
+            clientFinding.ifPresent(sentences::add);
+            if (isTopicMissing) {
+                sentences.add(
+                        (topics.size() == 1 ? "Topic " + topics.get(0) : "One of the topics") + " no longer exists.");
+            }
+            if (isQuorumSilent) {
+                sentences.add("No active controller responded, so an election is running or the quorum may be lost.");
+            }
             if (sentences.isEmpty()) {
-                String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
                 String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
-                sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
+                sentences.add(outcome + " Run './jbang health' to check the cluster.");
             }
             return String.join(" ", sentences);
         }

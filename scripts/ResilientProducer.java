@@ -67,7 +67,7 @@ import picocli.CommandLine.TypeConversionException;
  * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
  * may still be written, which makes the second one a duplicate.
  *
- * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
  * connects to the cluster and lets this file run alone.
  */
 @Command(
@@ -262,6 +262,7 @@ public class ResilientProducer implements Callable<Integer> {
         private final Settings settings;
         private final EffectiveSettings effective;
         private final Pace pace;
+        private final Duration maxDeliveryTime;
         private final boolean isResilient;
         private final Listener listener;
 
@@ -272,6 +273,7 @@ public class ResilientProducer implements Callable<Integer> {
         private final long epochNanos =
                 Duration.between(Instant.EPOCH, Instant.now()).toNanos() - System.nanoTime();
         private volatile int partitions;
+        private volatile boolean isAbandoned;
         private volatile Throwable failure;
 
         private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
@@ -287,6 +289,7 @@ public class ResilientProducer implements Callable<Integer> {
             this.settings = settings;
             this.listener = listener;
             effective = settings.delivery.resolve(clients);
+            maxDeliveryTime = ClientHints.maxDeliveryTime(effective.properties);
             pace = settings.pace;
             isResilient = settings.delivery.mode == Mode.RESILIENT;
             stalls = new StallDetector(gaps, settings.delivery.sendTimeout);
@@ -300,7 +303,7 @@ public class ResilientProducer implements Callable<Integer> {
                 connect();
                 listener.onStart(effective);
                 monitor.start();
-                Daemons.start("new-partitions", this::followNewPartitions);
+                Daemons.start("client-watch", this::watchClients);
                 sendAndClose();
                 summary = finish();
             } finally {
@@ -374,6 +377,7 @@ public class ResilientProducer implements Callable<Integer> {
             private void onCompletion(RecordMetadata metadata, Exception error) {
                 boolean wasTurnedAway = error instanceof TimeoutException && moment() == Moment.INSIDE_SEND;
                 if (isResilient
+                        && !isAbandoned
                         && wasTurnedAway
                         && MICROSECONDS.toMillis(nowUs() - sentUs) < effective.offerTimeoutMs) {
                     mustOfferAgain = true;
@@ -412,7 +416,14 @@ public class ResilientProducer implements Callable<Integer> {
             try {
                 sendOnSchedule();
                 for (Lane lane : lanes) {
-                    lane.drain();
+                    lane.awaitQueue();
+                }
+
+                long deadlineNanos =
+                        System.nanoTime() + maxDeliveryTime.plusMillis(TICK_MS).toNanos();
+                for (Lane lane : lanes) {
+                    long remainingNanos = isAbandoned ? 0 : Math.max(0, deadlineNanos - System.nanoTime());
+                    lane.producer.close(Duration.ofNanos(remainingNanos));
                 }
             } catch (InterruptedException | InterruptException e) {
                 // The flag is cleared, because the summary and the end of the ledger still have to be written.
@@ -449,9 +460,15 @@ public class ResilientProducer implements Callable<Integer> {
                 if (isResilient) {
                     lane.queue.execute(() -> sendOnce(attempt));
                 } else {
-                    resendUntilAcknowledged(attempt, isOver);
+                    resendUntilAcknowledged(attempt, () -> isOver.getAsBoolean() || isGivenUp(attempt));
                 }
             }
+        }
+
+        /** A run with a count has to end, even if no attempt ever succeeds. */
+        private boolean isGivenUp(Attempt first) {
+            Duration limit = Collections.max(List.of(maxDeliveryTime, clients.timeout()));
+            return pace.count < Long.MAX_VALUE && nowUs() - first.sentUs > MICROSECONDS.convert(limit);
         }
 
         /** Pauses while the output is behind, and returns the nanoseconds that this took. */
@@ -473,7 +490,9 @@ public class ResilientProducer implements Callable<Integer> {
 
         private void sendOnce(Attempt attempt) {
             try {
-                attempt.send();
+                if (!isAbandoned) {
+                    attempt.send();
+                }
             } catch (InterruptException e) {
                 // The attempt already has its outcome.
             } catch (RuntimeException | Error e) {
@@ -565,7 +584,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** A client learns of new partitions within metadata.max.age.ms. Asking it can block during an outage. */
-        private void followNewPartitions() {
+        private void watchClients() {
             try {
                 while (!ended.await(PARTITION_CHECK_INTERVAL_MS, MILLISECONDS)) {
                     int known = lanes.stream()
@@ -576,10 +595,33 @@ public class ResilientProducer implements Callable<Integer> {
                         partitions = known;
                         listener.onNewPartitions(known);
                     }
+                    listener.onClientFinding(findInClients(known));
+                    abandonIfHopeless();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+        }
+
+        /** Without a producer ID, the buffer stays full, and each further record would wait for room in vain. */
+        private synchronized void abandonIfHopeless() {
+            boolean hasOnlyErrors =
+                    acknowledged() == 0 && errors == count(Outcome.FAILED) + count(Outcome.INDETERMINATE);
+            if (pace.count < Long.MAX_VALUE && hasOnlyErrors && backlog().oldest.compareTo(maxDeliveryTime) > 0) {
+                isAbandoned = true;
+                stop();
+            }
+        }
+
+        /** Kafka never removes a partition, so a topic with fewer of them is a new one. */
+        private Optional<String> findInClients(int knownPartitions) {
+            if (knownPartitions > 0 && knownPartitions < partitions) {
+                return Optional.of("Topic " + settings.topic + " has " + countOf(knownPartitions, "partition")
+                        + " instead of " + partitions + ", so it was probably deleted and created again.");
+            }
+            return lanes.stream()
+                    .flatMap(lane -> ClientHints.findThrottling(lane.producer.metrics()).stream())
+                    .findFirst();
         }
 
         /** Writes the ledger and reports progress on its own thread, so that the network threads never wait. */
@@ -722,11 +764,10 @@ public class ResilientProducer implements Callable<Integer> {
             return true;
         }
 
-        /** Waits until each attempt has its outcome. */
-        void drain() throws InterruptedException {
+        /** Waits until each attempt has been handed to the client. */
+        void awaitQueue() throws InterruptedException {
             queue.shutdown();
             queue.awaitTermination(Long.MAX_VALUE, NANOSECONDS);
-            producer.close();
         }
 
         /** Records that are still queued after the grace period are never sent. */
@@ -812,6 +853,9 @@ public class ResilientProducer implements Callable<Integer> {
         default void onStall(Stall stall) {}
 
         default void onNewPartitions(int total) {}
+
+        /** Regularly reports whether the producers themselves know of something that holds them back. */
+        default void onClientFinding(Optional<String> finding) {}
 
         /** While this returns false, no further record is sent. */
         default boolean isKeepingUp() {
@@ -1389,6 +1433,7 @@ public class ResilientProducer implements Callable<Integer> {
         private final boolean showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
 
         private Clients clients;
+        private volatile Optional<String> clientFinding = Optional.empty();
         private volatile Stall currentStall;
         private volatile String reportedState;
         private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
@@ -1398,9 +1443,11 @@ public class ResilientProducer implements Callable<Integer> {
         private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
         private CompletableFuture<?> stallNotice = stallCause;
         private volatile Result lastError;
+        private volatile boolean hasOverdueRecord;
         private Reading start;
         private Reading printed;
         private double sendingSeconds;
+        private long maxDeliveryUs = Long.MAX_VALUE;
 
         private record Reading(long acknowledged, long nanos) {
             double ageSeconds() {
@@ -1441,6 +1488,7 @@ public class ResilientProducer implements Callable<Integer> {
         public void onStart(EffectiveSettings effective) {
             super.onStart(effective);
             clients = new Clients(effective.properties, clients.timeout(), clients.clusterName());
+            maxDeliveryUs = MICROSECONDS.convert(ClientHints.maxDeliveryTime(effective.properties));
             start = new Reading(0, System.nanoTime());
 
             printed = start;
@@ -1455,6 +1503,9 @@ public class ResilientProducer implements Callable<Integer> {
             super.onResult(result);
             if (result.error != null) {
                 lastError = result;
+                if (result.latencyUs >= maxDeliveryUs) {
+                    hasOverdueRecord = true;
+                }
             }
 
             if (printsEachRecord) {
@@ -1470,6 +1521,14 @@ public class ResilientProducer implements Callable<Integer> {
         @Override
         public void onNewPartitions(int total) {
             output.say("Topic %s now has %d partitions. The new partitions get records too.", topic, total);
+        }
+
+        @Override
+        public void onClientFinding(Optional<String> finding) {
+            if (clientFinding.isEmpty()) {
+                finding.ifPresent(output::say);
+            }
+            clientFinding = finding;
         }
 
         @Override
@@ -1502,6 +1561,7 @@ public class ResilientProducer implements Callable<Integer> {
          * take turns, so the notice also waits a moment for others that are about to stall.
          */
         private void prepareNotice(Duration firstWait) {
+            Instant since = Instant.now().minus(firstWait);
             Executor newThread = task -> Daemons.start("stall-cause", task);
             stallCause = CompletableFuture.supplyAsync(() -> " " + findCause(), newThread)
                     .exceptionally(e -> "");
@@ -1510,8 +1570,8 @@ public class ResilientProducer implements Callable<Integer> {
                 String names = namesOf(currentStall);
                 reportedState = names + "." + cause;
                 output.say(
-                        "Writes stalled: %s acknowledged no record for at least %s.%s",
-                        names, seconds(firstWait), cause);
+                        "Writes stalled: %s acknowledged no record for at least %s, starting at %s.%s",
+                        names, seconds(firstWait), Output.timestamp(since), cause);
             });
 
             Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
@@ -1527,7 +1587,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private String findCause() {
-            return StallDiagnosis.explain(clients, List.of(topic));
+            return StallDiagnosis.explain(clients, List.of(topic), clientFinding);
         }
 
         private String namesOf(Stall stall) {
@@ -1588,7 +1648,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
 
             if (summary.sent() > 0 && summary.errors == summary.sent()) {
-                String cause = lastError.error instanceof TimeoutException ? ". " + findCause() : "";
+                String cause = isTimeout(lastError) ? ". " + findCause() : "";
                 throw new Exit(ALL_FAILED, "Every send failed: " + explain(lastError) + cause);
             }
         }
@@ -1609,10 +1669,15 @@ public class ResilientProducer implements Callable<Integer> {
                     + " acknowledgement): " + Phrases.firstOf(stalls, MAX_LISTED_PARTITIONS) + ".");
         }
 
-        /** A full buffer is a TimeoutException too, and has the same cause. */
+        /** A full buffer is a TimeoutException too. A record that outlasts every timeout is aborted instead. */
+        private boolean isTimeout(Result result) {
+            return result.error instanceof TimeoutException
+                    || (hasOverdueRecord && result.error.getClass() == KafkaException.class);
+        }
+
         private String explain(Result result) {
             Exception error = result.error;
-            if (error instanceof TimeoutException) {
+            if (isTimeout(result)) {
                 return String.format(Locale.ROOT, "no acknowledgement for %.1f s", result.latencyUs / 1e6);
             }
             boolean isDenied =
@@ -1652,7 +1717,7 @@ public class ResilientProducer implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first.
+         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -1661,7 +1726,7 @@ public class ResilientProducer implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY) {
+                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }
@@ -1773,12 +1838,26 @@ public class ResilientProducer implements Callable<Integer> {
      * @param inherited the topics that have no value of their own
      * @param unreported the topics for which the broker omits the setting
      * @param failures the topics whose settings couldn't be read
+     * @param policies the further settings in the same response that matter after a fault
      */
     public record MinIsrs(
             Map<String, Integer> byTopic,
             Set<String> inherited,
             Set<String> unreported,
-            Map<String, ExecutionException> failures) {
+            Map<String, ExecutionException> failures,
+            Map<String, Policy> policies) {
+        public record Policy(boolean allowsUncleanElection, boolean isCompacted) {
+            static Policy of(Function<String, ConfigEntry> settings) {
+                return new Policy(
+                        contains(settings.apply("unclean.leader.election.enable"), "true"),
+                        contains(settings.apply("cleanup.policy"), "compact"));
+            }
+
+            private static boolean contains(ConfigEntry setting, String word) {
+                return setting != null && String.valueOf(setting.value()).contains(word);
+            }
+        }
+
         private static final String NAME = "min.insync.replicas";
 
         /** Reads the settings of all the topics with one request. */
@@ -1787,11 +1866,14 @@ public class ResilientProducer implements Callable<Integer> {
             var responses =
                     admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            MinIsrs found =
+                    new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
             for (var response : responses.values().entrySet()) {
                 String topic = response.getKey().name();
                 try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
+                    var settings = response.getValue().get();
+                    found.addTopic(topic, settings.get(NAME));
+                    found.policies.put(topic, Policy.of(settings::get));
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         found.failures.put(topic, e);
@@ -1855,8 +1937,10 @@ public class ResilientProducer implements Callable<Integer> {
      *
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
      */
-    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    public record NodeView(
+            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -2087,7 +2171,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Parses client properties, and notices misspelled ones. */
+    /** Parses client properties, and points out what a client keeps to itself. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
         private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
@@ -2117,6 +2201,30 @@ public class ResilientProducer implements Callable<Integer> {
                 String unknown = "The Kafka client has no property " + name + ".";
                 correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
             }
+        }
+
+        /** A producer remembers the brokers' throttling for about a minute. */
+        public static Optional<String> findThrottling(Map<MetricName, ? extends Metric> metrics) {
+            return metrics.entrySet().stream()
+                    .filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))
+                    .map(metric -> ((Number) metric.getValue().metricValue()).longValue())
+                    .filter(delayMs -> delayMs > 0)
+                    .max(Comparator.naturalOrder())
+                    .map(delayMs ->
+                            "A quota limits this client. The brokers throttled it for up to " + delayMs + " ms.");
+        }
+
+        /**
+         * A producer that never gets its ID from the controller never expires a record, so its caller has to give up.
+         */
+        public static Duration maxDeliveryTime(Properties properties) {
+            Map<Object, Object> settings =
+                    new HashMap<>(ProducerConfig.configDef().defaultValues());
+            settings.putAll(properties);
+            return Duration.ofMillis(Stream.of("delivery.timeout.ms", "request.timeout.ms", "linger.ms")
+                    .mapToLong(
+                            name -> Long.parseLong(settings.get(name).toString().strip()))
+                    .sum());
         }
 
         static Optional<String> correct(String name) {
@@ -2790,6 +2898,8 @@ public class ResilientProducer implements Callable<Integer> {
                 return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof SslAuthenticationException) {
+                return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
             } else if (e instanceof AuthenticationException) {
                 return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
@@ -3526,11 +3636,13 @@ public class ResilientProducer implements Callable<Integer> {
                 apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
             } catch (UnsupportedVersionException e) {
                 // A server may accept this request only in the handshake.
-                return readMetadata(-1, timeoutMs);
+                return readMetadata(-1, false, timeoutMs);
             }
 
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                    || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
             if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -3540,16 +3652,24 @@ public class ResilientProducer implements Callable<Integer> {
                         .setIncludeFencedBrokers(!isController);
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
-                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                    return new NodeView(
+                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
                 }
             }
-            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+            return isController
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
-        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+        private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+                throws Failure, InterruptedException {
             MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
-                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+                    Objects.toString(metadata.clusterId(), ""),
+                    offset,
+                    sorted(metadata.brokersById()),
+                    false,
+                    isApacheKafka);
         }
 
         /** Returns the metadata without any topics. */
@@ -4550,6 +4670,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         private static final int LOOKUP_MS = 3_000;
         private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int QUORUM_TIMEOUT_MS = 1_500;
         private static final int MAX_NAMES = 8;
 
         private final Clients clients;
@@ -4558,6 +4679,8 @@ public class ResilientProducer implements Callable<Integer> {
         private final List<PartitionReplicas> partitions = new ArrayList<>();
         private int probeTimeoutMs = PROBE_TIMEOUT_MS;
         private boolean isMinIsrDenied;
+        private boolean isTopicMissing;
+        private boolean isQuorumSilent;
 
         private StallDiagnosis(Clients clients, List<String> topics) {
             this.clients = clients;
@@ -4565,11 +4688,11 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
-        public static String explain(Clients clients, List<String> topics) {
+        public static String explain(Clients clients, List<String> topics, Optional<String> clientFinding) {
             StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
             try {
                 diagnosis.readMetadata();
-                return diagnosis.describeCause(diagnosis.findSilentAddresses());
+                return diagnosis.describeCause(diagnosis.findSilentAddresses(), clientFinding);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return "The search for the cause was interrupted.";
@@ -4592,8 +4715,26 @@ public class ResilientProducer implements Callable<Integer> {
                 isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
                 MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
                 partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+                isQuorumSilent = isQuorumSilent(client);
             } catch (ExecutionException | RuntimeException e) {
                 // The bootstrap addresses can still be probed.
+                isTopicMissing = e.getCause() instanceof UnknownTopicOrPartitionException;
+            }
+        }
+
+        /** A request that is denied or unsupported says nothing about the quorum. */
+        private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
+            try {
+                var options = new DescribeMetadataQuorumOptions()
+                        .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
+                return client.admin()
+                                .describeMetadataQuorum(options)
+                                .quorumInfo()
+                                .get()
+                                .leaderId()
+                        < 0;
+            } catch (ExecutionException e) {
+                return e.getCause() instanceof RetriableException;
             }
         }
 
@@ -4614,7 +4755,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-        private String describeCause(List<String> silentAddresses) {
+        private String describeCause(List<String> silentAddresses, Optional<String> clientFinding) {
             List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
             List<String> sentences = new ArrayList<>();
             describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
@@ -4629,10 +4770,17 @@ public class ResilientProducer implements Callable<Integer> {
             if (!silentAddresses.isEmpty()) {
                 sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
             }
+            clientFinding.ifPresent(sentences::add);
+            if (isTopicMissing) {
+                sentences.add(
+                        (topics.size() == 1 ? "Topic " + topics.get(0) : "One of the topics") + " no longer exists.");
+            }
+            if (isQuorumSilent) {
+                sentences.add("No active controller responded, so an election is running or the quorum may be lost.");
+            }
             if (sentences.isEmpty()) {
-                String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
                 String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
-                sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
+                sentences.add(outcome + " Run './jbang health' to check the cluster.");
             }
             return String.join(" ", sentences);
         }

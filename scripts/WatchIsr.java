@@ -35,6 +35,7 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
@@ -57,7 +58,7 @@ import picocli.CommandLine.TypeConversionException;
  * cluster with two dead nodes can still report 48 of 48. This script therefore also polls the quorum and each node's
  * port. If the quorum doesn't respond and the metadata has stopped changing, the quorum is lost.
  *
- * <p>The rules of Kafka that the script applies follow its own code. You can stop reading at "Shared code", which
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
  * connects to the cluster and lets this file run alone.
  */
 @Command(
@@ -101,7 +102,10 @@ public class WatchIsr implements Callable<Integer> {
             description = "Watch only these topics (default: all topics).")
     Set<String> topics = new TreeSet<>();
 
-    @Option(names = "--internal", description = "Include Kafka's internal topics, such as __consumer_offsets.")
+    @Option(
+            names = "--internal",
+            description = "Also count Kafka's internal topics, such as __consumer_offsets. Otherwise, their partitions"
+                    + " appear only if they are unusable.")
     boolean internal;
 
     @Option(
@@ -228,7 +232,7 @@ public class WatchIsr implements Callable<Integer> {
             this.clients = clients;
             observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
             observer.trustsSilence |= settings.injectsFaults;
-            topicReader = new TopicReader(settings);
+            topicReader = new TopicReader(settings, observer.contact.view().isApacheKafka());
             topics = new AdminPoll<>(clients, observer.contact);
             sizes = new AdminPoll<>(clients, observer.contact);
             state = observer.judge();
@@ -288,6 +292,12 @@ public class WatchIsr implements Callable<Integer> {
                 }
             }
 
+            // An unlisted broker's controller port may be inside Docker, and then says nothing about that broker.
+            List<Integer> listed = ClusterNodes.ids(state.brokers());
+            nodes.keySet()
+                    .removeIf(id ->
+                            state.portOf(id) == PortState.NO_ROUTE && !listed.contains(id) && !dedicated.contains(id));
+
             trackRecoveries();
             String time = Output.timestamp(Instant.now());
             return new Snapshot(
@@ -297,6 +307,7 @@ public class WatchIsr implements Callable<Integer> {
                     nodes,
                     dedicated,
                     state.running(),
+                    state.activeQuorum().map(QuorumSample::absentVoters).orElse(Set.of()),
                     topics.latest,
                     recoveries.current());
         }
@@ -329,7 +340,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private Void requestSizes(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
             try {
-                recoveries.measure(admin, timeoutMs);
+                recoveries.measure(admin, timeoutMs, topicReader.minIsrs.topicsWith(MinIsrs.Policy::isCompacted));
                 return null;
             } catch (ExecutionException e) {
                 recoveries.forgetSizes(
@@ -451,6 +462,7 @@ public class WatchIsr implements Callable<Integer> {
         private static final int SLOWDOWN_TOLERATED = 3;
 
         private final Settings settings;
+        private final boolean isApacheKafka;
         private final AtomicBoolean isUrgent = new AtomicBoolean();
 
         /** The settings cost a broker more than the partitions do, and a single look rarely needs all of them. */
@@ -461,7 +473,7 @@ public class WatchIsr implements Callable<Integer> {
         private long latestNanos;
         private volatile int describeMs;
 
-        private MinIsrs minIsrs;
+        private volatile MinIsrs minIsrs;
         private MinIsrCap cap = MinIsrCap.UNKNOWN;
         private Set<String> topicsWithSettings = Set.of();
         private long settingsNanos;
@@ -475,7 +487,8 @@ public class WatchIsr implements Callable<Integer> {
         private long reassignmentsNanos;
         private int reassignmentsMs;
 
-        TopicReader(Settings settings) {
+        TopicReader(Settings settings, boolean isApacheKafka) {
+            this.isApacheKafka = isApacheKafka;
             this.settings = settings;
         }
 
@@ -511,19 +524,28 @@ public class WatchIsr implements Callable<Integer> {
             addMinIsrs(admin, needed.map(PartitionReplicas::topic).collect(toSet()), partitions, timeoutMs)
                     .ifPresent(gaps::add);
 
-            latest = new Topics(described, partitions, gaps);
+            List<Integer> listed = ClusterNodes.ids(brokers);
+            if (!partitions.stream().allMatch(partition -> partition.followsKafkasRules(isApacheKafka, listed))) {
+                gaps.add(Gap.FOREIGN_METADATA);
+            }
+
+            var byCounting = partitions.stream().collect(partitioningBy(partition -> isCounted(partition.topic())));
+            described.keySet().removeIf(topic -> !isCounted(topic));
+            latest = new Topics(described, byCounting.get(true), gaps, byCounting.get(false));
             latestBrokers = brokers;
             latestNanos = System.nanoTime();
             return latest;
+        }
+
+        private boolean isCounted(String topic) {
+            return settings.includesInternal || settings.topics.contains(topic) || !Topic.isInternal(topic);
         }
 
         /** A topic that the user has named, but that doesn't exist, gets an empty list. */
         private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin, int timeoutMs) throws Exception {
             Set<String> names = settings.topics;
             if (names.isEmpty()) {
-                var options = new ListTopicsOptions()
-                        .listInternal(settings.includesInternal)
-                        .timeoutMs(timeoutMs);
+                var options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
                 names = admin.listTopics(options).names().get();
             }
 
@@ -666,7 +688,8 @@ public class WatchIsr implements Callable<Integer> {
             measuredNanos = System.nanoTime();
         }
 
-        void measure(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
+        void measure(Admin admin, int timeoutMs, Set<String> compacted)
+                throws ExecutionException, InterruptedException {
             Map<Integer, List<PartitionReplicas>> wanted;
             synchronized (this) {
                 wanted = behind;
@@ -684,17 +707,21 @@ public class WatchIsr implements Callable<Integer> {
                             Recovery.withoutSize(node.getKey(), node.getValue().size(), Progress.UNKNOWN);
                     measured.put(
                             node.getKey(),
-                            estimate(node.getKey(), node.getValue(), logDirs).orElse(unknown));
+                            estimate(node.getKey(), node.getValue(), logDirs, compacted)
+                                    .orElse(unknown));
                 }
                 measuredNanos = System.nanoTime();
             }
         }
 
         private Optional<Recovery> estimate(
-                int node, List<PartitionReplicas> partitions, Map<Integer, Collection<LogDirDescription>> logDirs) {
-
+                int node,
+                List<PartitionReplicas> partitions,
+                Map<Integer, Collection<LogDirDescription>> logDirs,
+                Set<String> compacted) {
             boolean hasFailedDisk = logDirs.get(node).stream().anyMatch(logDir -> logDir.error() != null);
             long bytes = 0;
+            long possiblyOutdatedBytes = 0;
             for (PartitionReplicas partition : partitions) {
                 Optional<Long> own = sizeOf(partition, logDirs.get(node));
                 Optional<Long> full = sizeOf(partition, logDirs.getOrDefault(partition.leader(), List.of()));
@@ -704,6 +731,12 @@ public class WatchIsr implements Callable<Integer> {
                     return Optional.empty();
                 }
                 bytes += Math.max(0, full.get() - own.orElse(0L));
+                possiblyOutdatedBytes += compacted.contains(partition.topic()) ? own.orElse(0L) : 0;
+            }
+
+            // A compacted log can have the right size although all of its values are outdated.
+            if (possiblyOutdatedBytes > bytes) {
+                return Optional.empty();
             }
 
             Recovery previous = measured.get(node);
@@ -940,9 +973,13 @@ public class WatchIsr implements Callable<Integer> {
      * The watched topics, as one response describes them.
      *
      * @param partitions the same partitions, with their min ISRs and reassignments
+     * @param uncounted the partitions of the internal topics, which appear only if they are unusable
      */
     public record Topics(
-            Map<String, List<TopicPartitionInfo>> described, List<PartitionReplicas> partitions, Set<Gap> gaps) {
+            Map<String, List<TopicPartitionInfo>> described,
+            List<PartitionReplicas> partitions,
+            Set<Gap> gaps,
+            List<PartitionReplicas> uncounted) {
         private static final int PARTITIONS_PER_SECOND = 2_000;
         private static final int MAX_PAUSE_MS = 15_000;
 
@@ -951,7 +988,7 @@ public class WatchIsr implements Callable<Integer> {
             List<PartitionReplicas> partitions = new ArrayList<>();
             described.forEach(
                     (topic, infos) -> infos.forEach(info -> partitions.add(PartitionReplicas.of(topic, info))));
-            return new Topics(described, partitions, Set.of());
+            return new Topics(described, partitions, Set.of(), List.of());
         }
 
         /** Returns how long to wait before the next request, so that watching a large cluster doesn't burden it. */
@@ -966,7 +1003,8 @@ public class WatchIsr implements Callable<Integer> {
         MIN_ISR_SKIPPED,
         MIN_ISR_DENIED,
         REASSIGNMENTS_DENIED,
-        REASSIGNMENTS_UNKNOWN
+        REASSIGNMENTS_UNKNOWN,
+        FOREIGN_METADATA
     }
 
     /**
@@ -1003,6 +1041,7 @@ public class WatchIsr implements Callable<Integer> {
      * @param brokers the brokers that are registered and not fenced
      * @param controllers the voters that aren't brokers
      * @param running the nodes that count as alive, even if this client can't reach them
+     * @param absentVoters the voters that don't follow the active controller
      */
     public record Snapshot(
             String ts,
@@ -1011,6 +1050,7 @@ public class WatchIsr implements Callable<Integer> {
             Map<Integer, Port> nodes,
             Set<Integer> controllers,
             Set<Integer> running,
+            Set<Integer> absentVoters,
             Topics watched,
             List<Recovery> recoveries) {
         static final Snapshot EMPTY = new Snapshot("", Quorum.ledBy(0, -1), List.of(), Map.of(), Set.of(), Map.of());
@@ -1023,7 +1063,7 @@ public class WatchIsr implements Callable<Integer> {
                 Map<Integer, Port> nodes,
                 Set<Integer> controllers,
                 Map<String, List<TopicPartitionInfo>> topics) {
-            this(ts, quorum, brokers, nodes, controllers, Set.of(), Topics.of(topics), List.of());
+            this(ts, quorum, brokers, nodes, controllers, Set.of(), Set.of(), Topics.of(topics), List.of());
         }
 
         public Map<String, List<TopicPartitionInfo>> topics() {
@@ -1058,6 +1098,34 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns the unhealthy partitions, worst first. Unlike the counts, this doesn't wait for any fencing. */
         public List<AffectedPartition> affected() {
             return AffectedPartition.worstFirst(watched.partitions, downBrokers(), alive());
+        }
+
+        List<AffectedPartition> unusableInternal() {
+            return AffectedPartition.worstFirst(watched.uncounted, downBrokers(), alive()).stream()
+                    .filter(partition -> partition.state().blocksWrites())
+                    .toList();
+        }
+
+        /** Adds the unusable partitions of the internal topics, after the user's own in the same state. */
+        public List<AffectedPartition> allAffected() {
+            return Stream.concat(affected().stream(), unusableInternal().stream())
+                    .sorted(Comparator.comparing(AffectedPartition::state))
+                    .toList();
+        }
+
+        public boolean isUnderstood() {
+            return !watched.gaps.contains(Gap.FOREIGN_METADATA);
+        }
+
+        public Set<Integer> allNodes() {
+            Set<Integer> all = allBrokers();
+            all.addAll(nodes.keySet());
+            return all;
+        }
+
+        /** An unlisted broker has no address to try. */
+        public String describePort(int id) {
+            return Objects.toString(nodes.get(id), "unknown");
         }
 
         /** The topics that don't exist come first. The others are in the order of their worst partitions. */
@@ -1102,7 +1170,15 @@ public class WatchIsr implements Callable<Integer> {
             nodes.keySet().stream().filter(id -> !responds(id)).forEach(troubled::add);
 
             Function<Integer, NodeProblem> problem = id -> down.contains(id) ? problemOfBroker(id) : NodeProblem.SILENT;
-            return troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
+            Map<NodeProblem, List<Integer>> problems =
+                    troubled.stream().collect(groupingBy(problem, TreeMap::new, toList()));
+
+            List<Integer> onlyAbsent =
+                    absentVoters.stream().filter(id -> !troubled.contains(id)).toList();
+            if (!onlyAbsent.isEmpty()) {
+                problems.put(NodeProblem.NOT_VOTING, onlyAbsent);
+            }
+            return problems;
         }
 
         private NodeProblem problemOfBroker(int id) {
@@ -1160,7 +1236,10 @@ public class WatchIsr implements Callable<Integer> {
             boolean hasController = !quorum.isLeaderless()
                     && quorum.status != QuorumStatus.UNKNOWN
                     && quorum.status != QuorumStatus.FAILED;
-            return areTopicsInSync && hasController && failedNodes().isEmpty();
+            return isUnderstood()
+                    && areTopicsInSync
+                    && hasController
+                    && failedNodes().isEmpty();
         }
 
         /** A new leader for a partition isn't a change. */
@@ -1171,12 +1250,13 @@ public class WatchIsr implements Callable<Integer> {
                     && controllers.equals(other.controllers)
                     && countsByTopic().equals(other.countsByTopic())
                     && reassigned().size() == other.reassigned().size()
+                    && isUnderstood() == other.isUnderstood()
                     && nodeProblems().equals(other.nodeProblems())
                     && partitionStates().equals(other.partitionStates());
         }
 
         private List<?> partitionStates() {
-            return affected().stream()
+            return allAffected().stream()
                     .map(each -> List.of(each.replicas().partition(), each.state(), each.liveIsr()))
                     .toList();
         }
@@ -1222,7 +1302,8 @@ public class WatchIsr implements Callable<Integer> {
     enum NodeProblem {
         DOWN,
         FENCED,
-        SILENT
+        SILENT,
+        NOT_VOTING
     }
 
     /** The states of a port that the output distinguishes. */
@@ -1369,9 +1450,9 @@ public class WatchIsr implements Callable<Integer> {
             findings.headlineText().ifPresent(output::printSentence);
             describe(now).forEach(line -> output.printSentence(line));
             findings.notes().forEach(note -> output.printSentence(note.text()));
-            if (!findings.affected.isEmpty()) {
+            if (!findings.listed.isEmpty()) {
                 output.print("");
-                Screen.partitionTable(findings.affected, TerminalWidth.of(output.out), ONCE_TABLE_LINES)
+                Screen.partitionTable(findings.listed, TerminalWidth.of(output.out), ONCE_TABLE_LINES)
                         .forEach(output::print);
             }
         }
@@ -1385,7 +1466,7 @@ public class WatchIsr implements Callable<Integer> {
                 event.put("summary", findings.headlineText().orElse(""));
                 event.put(
                         "partitionFaults",
-                        findings.affected.stream()
+                        findings.listed.stream()
                                 .map(AffectedPartition::eventFields)
                                 .toList());
                 event.put("reassignments", now.reassigned().size());
@@ -1477,6 +1558,9 @@ public class WatchIsr implements Callable<Integer> {
         MANY_OFFLINE("%1$s partitions are offline, such as %2$s."),
         REFUSING("%2$s {1|refuses|refuse} acks=all."),
         MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
+        NOT_VOTING("{1|Voter|Voters} %2$s {1|doesn't|don't} follow the active controller."),
+        INTERNAL("%1$s {1|partition|partitions} of %2$s {1|is|are} unusable."),
+        FOREIGN_METADATA("The replicas' state is unknown, because the metadata doesn't follow Kafka's rules."),
         STUCK("In %1$s {1|partition|partitions}, acks=all waits for a replica that is down."),
         LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
         OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
@@ -1486,7 +1570,7 @@ public class WatchIsr implements Callable<Integer> {
         SHRINKING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, shrinking by %4$s/s."),
         UNCHANGED("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, and that isn't shrinking."),
         GROWING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, growing by %4$s/s."),
-        REJOINING("Node %2$s lacks no data by estimate, but hasn't joined %1$s {1|ISR|ISRs} yet."),
+        REJOINING("Node %2$s hasn't joined %1$s {1|ISR|ISRs} yet, although its logs are as large as the leaders'."),
         OFFLINE_DIRECTORY("Node %2$s has an offline log directory, and is behind in %1$s {1|partition|partitions}."),
         SIZES_DENIED(
                 "Node %2$s is behind in %1$s {1|partition|partitions}. An estimate needs DESCRIBE on the cluster."),
@@ -1532,10 +1616,12 @@ public class WatchIsr implements Callable<Integer> {
 
         private final Snapshot now;
         private final List<AffectedPartition> affected;
+        private final List<AffectedPartition> listed;
 
         public Findings(Snapshot now) {
             this.now = now;
             affected = now.affected();
+            listed = now.allAffected();
         }
 
         /** The list is empty if the cluster is healthy and at rest. */
@@ -1552,6 +1638,18 @@ public class WatchIsr implements Callable<Integer> {
                     .ifPresent(findings::add);
             name(PartitionState.UNDER_MIN_ISR, Sentence.REFUSING, Sentence.MANY_REFUSING)
                     .ifPresent(findings::add);
+            List<AffectedPartition> internal = now.unusableInternal();
+            if (!internal.isEmpty()) {
+                String topics = internal.stream()
+                        .map(AffectedPartition::topic)
+                        .distinct()
+                        .collect(joining(", "));
+                findings.add(Sentence.INTERNAL.with(internal.size(), topics));
+            }
+            if (!now.isUnderstood()) {
+                findings.add(Sentence.FOREIGN_METADATA.with(1));
+            }
+
             int stuck = (int) partitionsAtRisk().filter(this::isStuck).count();
             if (stuck > 0) {
                 findings.add(Sentence.STUCK.with(stuck));
@@ -1624,6 +1722,7 @@ public class WatchIsr implements Callable<Integer> {
                 case DOWN -> Sentence.DOWN;
                 case FENCED -> Sentence.FENCED;
                 case SILENT -> Sentence.SILENT;
+                case NOT_VOTING -> Sentence.NOT_VOTING;
             };
         }
 
@@ -1718,15 +1817,15 @@ public class WatchIsr implements Callable<Integer> {
 
             int free = height - lines.size();
             int room = Math.min(free, Math.max(free - NEWS_LINES, MIN_TABLE_LINES));
-            List<String> nodes = nodeTable(findings.affected.isEmpty() ? room / 2 : (room + 2) / 3);
+            List<String> nodes = nodeTable(findings.listed.isEmpty() ? room / 2 : (room + 2) / 3);
             room -= nodes.size();
 
             // In an incident, the partitions matter more than the topics' totals, unless those take little room.
             boolean showsTopics =
-                    findings.affected.isEmpty() || now.alive() && now.topics().size() < room / 3;
-            List<String> topics = showsTopics ? topicTable(findings.affected.isEmpty() ? room : room / 2) : List.of();
+                    findings.listed.isEmpty() || now.alive() && now.topics().size() < room / 3;
+            List<String> topics = showsTopics ? topicTable(findings.listed.isEmpty() ? room : room / 2) : List.of();
 
-            lines.addAll(partitionTable(findings.affected, width, room - topics.size()));
+            lines.addAll(partitionTable(findings.listed, width, room - topics.size()));
             lines.addAll(nodes);
             lines.addAll(topics);
             return lines;
@@ -1759,7 +1858,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private List<String> nodeTable(int maxLines) {
-            List<Integer> ids = new ArrayList<>(now.nodes.keySet());
+            List<Integer> ids = new ArrayList<>(now.allNodes());
             if (ids.size() >= maxLines) {
                 ids.sort(Comparator.comparing(id -> now.responds(id) && !now.isFenced(id)));
             }
@@ -1768,11 +1867,12 @@ public class WatchIsr implements Callable<Integer> {
             List<List<String>> rows = new ArrayList<>();
             for (int id : ids) {
                 String up = now.alive() ? "up" : "up (frozen)";
+                String unfenced = now.responds(id) ? up : "unfenced";
                 String absent = now.isFenced(id) ? "fenced" : "-";
                 rows.add(List.of(
                         String.valueOf(id),
-                        now.nodes.get(id).toString(),
-                        now.brokers.contains(id) ? up : absent,
+                        now.describePort(id),
+                        now.brokers.contains(id) ? unfenced : absent,
                         String.valueOf(isrs.getOrDefault(id, 0)),
                         id == now.controller() ? "active controller" : ""));
             }
@@ -1897,7 +1997,7 @@ public class WatchIsr implements Callable<Integer> {
             case FAILED -> "controller unknown (the request failed)";
             case UNKNOWN -> "controller unknown (no response yet)";
             case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
-            case UNSUPPORTED -> "no KRaft quorum (the cluster uses ZooKeeper)";
+            case UNSUPPORTED -> "no KRaft quorum reported";
         };
     }
 
@@ -1958,6 +2058,9 @@ public class WatchIsr implements Callable<Integer> {
         StringJoiner reasons = new StringJoiner("; ").setEmptyValue(String.join("; ", describe(now)));
         if (now.quorum.isLeaderless() || now.quorum.status == QuorumStatus.UNKNOWN) {
             reasons.add(describeQuorum(now.quorum));
+        }
+        if (!now.isUnderstood()) {
+            reasons.add("unknown, because the metadata doesn't follow Apache Kafka's rules");
         }
         if (!now.missingTopics().isEmpty()) {
             reasons.add("topic " + Phrases.firstOf(now.missingTopics(), MAX_LISTED) + " doesn't exist");
@@ -2023,7 +2126,7 @@ public class WatchIsr implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first.
+         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -2032,7 +2135,7 @@ public class WatchIsr implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY) {
+                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }
@@ -2189,6 +2292,11 @@ public class WatchIsr implements Callable<Integer> {
             boolean isLeaderRuledOut = isMajorityDown(seen.voters.keySet())
                     || (seen.reply == Observations.Reply.NO_LEADER && nowMs - seen.replyMs < QUORUM_RESPONSE_MS);
             long frozenMs = Math.min(unansweredMs(), stallMs.orElse(isLeaderRuledOut ? Long.MAX_VALUE : 0));
+            if (seen.reply == Observations.Reply.NO_LEADER && isMajorityDown(seen.voters.keySet())) {
+                // The last survivor describes itself as the leader for a while, although the stall has begun.
+                frozenMs = stallMs.orElse(frozenMs);
+            }
+
             var likelyVoters = seen.voters.isEmpty() ? ClusterNodes.ids(seen.brokers) : seen.voters.keySet();
             if (frozenMs > (isMajorityDown(likelyVoters) ? STALL_WITHOUT_MAJORITY_MS : MAX_ELECTION_MS)) {
                 return QuorumStatus.LOST;
@@ -2479,12 +2587,26 @@ public class WatchIsr implements Callable<Integer> {
      * @param inherited the topics that have no value of their own
      * @param unreported the topics for which the broker omits the setting
      * @param failures the topics whose settings couldn't be read
+     * @param policies the further settings in the same response that matter after a fault
      */
     public record MinIsrs(
             Map<String, Integer> byTopic,
             Set<String> inherited,
             Set<String> unreported,
-            Map<String, ExecutionException> failures) {
+            Map<String, ExecutionException> failures,
+            Map<String, Policy> policies) {
+        public record Policy(boolean allowsUncleanElection, boolean isCompacted) {
+            static Policy of(Function<String, ConfigEntry> settings) {
+                return new Policy(
+                        contains(settings.apply("unclean.leader.election.enable"), "true"),
+                        contains(settings.apply("cleanup.policy"), "compact"));
+            }
+
+            private static boolean contains(ConfigEntry setting, String word) {
+                return setting != null && String.valueOf(setting.value()).contains(word);
+            }
+        }
+
         private static final String NAME = "min.insync.replicas";
 
         /** Reads the settings of all the topics with one request. */
@@ -2493,11 +2615,14 @@ public class WatchIsr implements Callable<Integer> {
             var responses =
                     admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
 
-            MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            MinIsrs found =
+                    new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
             for (var response : responses.values().entrySet()) {
                 String topic = response.getKey().name();
                 try {
-                    found.addTopic(topic, response.getValue().get().get(NAME));
+                    var settings = response.getValue().get();
+                    found.addTopic(topic, settings.get(NAME));
+                    found.policies.put(topic, Policy.of(settings::get));
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                         found.failures.put(topic, e);
@@ -2522,13 +2647,15 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Merges a later result for the topics that still exist. If a request has failed, the known value stays. */
         public MinIsrs updatedWith(MinIsrs later, Set<String> topics) {
-            MinIsrs merged = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+            MinIsrs merged =
+                    new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
             for (String topic : topics) {
                 boolean isAbsent =
                         !byTopic.containsKey(topic) && !failures.containsKey(topic) && !unreported.contains(topic);
                 MinIsrs source = isAbsent || later.byTopic.containsKey(topic) ? later : this;
                 merged.byTopic.compute(topic, (name, none) -> source.byTopic.get(name));
                 merged.failures.compute(topic, (name, none) -> source.failures.get(name));
+                merged.policies.compute(topic, (name, none) -> source.policies.get(name));
                 if (source.inherited.contains(topic)) {
                     merged.inherited.add(topic);
                 } else if (source.unreported.contains(topic)) {
@@ -2536,6 +2663,12 @@ public class WatchIsr implements Callable<Integer> {
                 }
             }
             return merged;
+        }
+
+        public Set<String> topicsWith(Predicate<Policy> condition) {
+            Set<String> topics = new TreeSet<>(policies.keySet());
+            topics.removeIf(topic -> !condition.test(policies.get(topic)));
+            return topics;
         }
 
         public boolean hasFailure(Class<? extends Exception> type) {
@@ -2579,8 +2712,10 @@ public class WatchIsr implements Callable<Integer> {
      *
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+     * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
      */
-    public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+    public record NodeView(
+            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -2907,6 +3042,14 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /**
+         * Other servers may name no replicas, or leave a dead broker in the ISR. Apache Kafka omits an in-sync broker
+         * from its list only if that broker lacks the client's listener.
+         */
+        public boolean followsKafkasRules(boolean isApacheKafka, Collection<Integer> listedBrokers) {
+            return !replicas.isEmpty() && (isApacheKafka || !isOnline() || listedBrokers.containsAll(isr));
+        }
+
+        /**
          * Returns the partition's state while the given brokers are down.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
@@ -3050,6 +3193,10 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns the leader and the voters that have recently fetched from it. */
         public Set<Integer> followers() {
             return idsOf(voters.stream().filter(voter -> isRecent(voter.lastFetchMs)));
+        }
+
+        public Set<Integer> absentVoters() {
+            return idsOf(voters.stream().filter(voter -> !isRecent(voter.lastFetchMs)));
         }
 
         /** Returns the voters and the brokers that were running a moment ago, whether or not clients can reach them. */
@@ -3557,17 +3704,8 @@ public class WatchIsr implements Callable<Integer> {
 
         private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
                 throws NodeClient.Failure, InterruptedException {
-            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
-                    .setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(broker.node.idString())
-                    .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
-            var request = new DescribeConfigsRequest.Builder(
-                    new DescribeConfigsRequestData().setResources(List.of(resource)));
-
             Map<String, String> settings = new HashMap<>();
-            for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
-                    .data()
-                    .results()) {
+            for (var result : broker.describeSettings(List.of(STATIC_VOTERS, DYNAMIC_VOTERS), timeoutMs)) {
                 result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
             }
 
@@ -4203,6 +4341,8 @@ public class WatchIsr implements Callable<Integer> {
                 return new Exit(exit.getAsInt(), e.getMessage());
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
+            } else if (e instanceof SslAuthenticationException) {
+                return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
             } else if (e instanceof AuthenticationException) {
                 return unreachable(cluster, reason(e));
             } else if (e instanceof AuthorizationException) {
@@ -4913,11 +5053,13 @@ public class WatchIsr implements Callable<Integer> {
                 apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
             } catch (UnsupportedVersionException e) {
                 // A server may accept this request only in the handshake.
-                return readMetadata(-1, timeoutMs);
+                return readMetadata(-1, false, timeoutMs);
             }
 
             long offset = apis.data().finalizedFeaturesEpoch();
             boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+            boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                    || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
             var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
             if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -4927,21 +5069,42 @@ public class WatchIsr implements Callable<Integer> {
                         .setIncludeFencedBrokers(!isController);
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
-                    return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                    return new NodeView(
+                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
                 }
             }
-            return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+            return isController
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
-        private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+        private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+                throws Failure, InterruptedException {
             MetadataResponse metadata = metadata(timeoutMs);
             return new NodeView(
-                    Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+                    Objects.toString(metadata.clusterId(), ""),
+                    offset,
+                    sorted(metadata.brokersById()),
+                    false,
+                    isApacheKafka);
         }
 
         /** Returns the metadata without any topics. */
         public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
             return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        }
+
+        /** Reads some settings of this client's broker. */
+        public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(
+                List<String> names, int timeoutMs) throws Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(node.idString())
+                    .setConfigurationKeys(names);
+            var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+            return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
+                    .data()
+                    .results();
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {

@@ -2,12 +2,15 @@
 //SOURCES LocalCluster.sources.java
 //SOURCES ../FindController.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
+//SOURCES ../lib/cluster/health/AddressSurvey.java
+//SOURCES ../lib/cluster/health/AddressView.java
 //SOURCES ../lib/cluster/health/AdviceTable.java
 //SOURCES ../lib/cluster/health/BlockedTopic.java
 //SOURCES ../lib/cluster/health/BrokerQuery.java
 //SOURCES ../lib/cluster/health/BrokerStatus.java
 //SOURCES ../lib/cluster/health/ClusterHealth.java
 //SOURCES ../lib/cluster/health/ConfiguredControllers.java
+//SOURCES ../lib/cluster/health/FailoverNotes.java
 //SOURCES ../lib/cluster/health/HealthConnection.java
 //SOURCES ../lib/cluster/health/HealthEvent.java
 //SOURCES ../lib/cluster/health/HealthQuery.java
@@ -30,6 +33,7 @@
 //SOURCES ../lib/core/cli/ClusterObserver.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NodeLine.java
+//SOURCES ../lib/core/cli/Phrases.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/kafka/BrokerState.java

@@ -8,6 +8,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.time.*;
 import java.util.*;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
@@ -197,7 +198,7 @@ class KillNodeTest {
                 .flatMap(topic ->
                         topic.partitions().stream().map(info -> KillNode.PartitionReplicas.of(topic.name(), info)))
                 .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), KillNode.MinIsrCap.CAPPED));
-        KillNode.Effect effect = new KillNode.Topics(partitions.toList(), List.of())
+        KillNode.Effect effect = new KillNode.Topics(partitions.toList(), List.of(), Set.of())
                 .effects(before, after)
                 .get(0);
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");

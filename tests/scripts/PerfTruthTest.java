@@ -59,7 +59,7 @@ class PerfTruthTest {
     /** Else it prints "0 records sent" until delivery.timeout.ms has passed. */
     @Test
     void silenceIsExplainedBeforeItsEnd() throws Exception {
-        String explanation = "Records aren't being acknowledged. There is no response from localhost:1.\n";
+        String explanation = "Z. There is no response from localhost:1.\n";
         StringWriter err = new StringWriter();
         KnownProducer stub = new KnownProducer(-1, null) {
             private final List<Callback> pending = new ArrayList<>();
@@ -79,7 +79,9 @@ class PerfTruthTest {
 
         String line = "--topic t --num-records 5 --throughput 1000 --record-size 10 -b localhost:1";
         assertEquals(0, run(stub, err, line), "" + err);
-        assertTrue(err.toString().contains(explanation), "" + err);
+        assertTrue(
+                err.toString().matches("(?s).*No record has been acknowledged since \\S+" + explanation + ".*"),
+                "" + err);
     }
 
     private static void await(String what, Callable<Boolean> condition) {

@@ -30,6 +30,8 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,17 +124,17 @@ class ResilientSenderTest {
         Report report = report();
 
         report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO, List.of(1)));
-        TestCluster.await("the notice", () -> err.toString().contains("watch-isr"));
+        TestCluster.await("the notice", () -> err.toString().contains("health"));
         report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_600), Duration.ZERO, List.of(1, 2)));
         report.onStall(new Stall(Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920), List.of(1, 2)));
 
         assertEquals(
                 List.of(
-                        "Writes stalled: partition 1 of t acknowledged no record for at least 2.10 s. No cause was"
-                                + " found. Run './jbang watch-isr --topic t' to follow the replicas.",
+                        "Writes stalled: partition 1 of t acknowledged no record for at least 2.10 s, starting at TIME."
+                                + " No cause was found. Run './jbang health' to check the cluster.",
                         "The stall has ended. The longest wait was 3.30 s. It affected partitions 1, 2 of t. The"
                                 + " summary excludes the 2.92 s before the producer's first acknowledgement."),
-                err.toString().lines().toList());
+                notices().lines().toList());
     }
 
     @Test
@@ -186,9 +188,9 @@ class ResilientSenderTest {
 
         TestCluster.await("the notice", () -> err.toString().endsWith("\n"));
         assertEquals(
-                "Writes stalled: partitions 0, 2 of t acknowledged no record for at least 2.00 s. t-0, t-1, t-2 are"
-                        + " under min ISR, which blocks acks=all. The ISR lacks nodes 2, 3.\n",
-                err.toString());
+                "Writes stalled: partitions 0, 2 of t acknowledged no record for at least 2.00 s, starting at TIME."
+                        + " t-0, t-1, t-2 are under min ISR, which blocks acks=all. The ISR lacks nodes 2, 3.\n",
+                notices());
     }
 
     @Tag("slow")
@@ -285,6 +287,58 @@ class ResilientSenderTest {
                 Duration.ofSeconds(30), gaps.acknowledged(0, 90_001_000).get(0).length());
     }
 
+    @Test
+    void saysThatTheQuorumMayBeLostOrTheTopicIsGone() {
+        brokers.isLeaderless = true;
+        assertTrue(causeOfStall().endsWith("the quorum may be lost."));
+
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+        assertTrue(causeOfStall().startsWith("No cause was found."));
+
+        brokers.topics.clear();
+        assertEquals("Topic t no longer exists.", causeOfStall());
+    }
+
+    private String causeOfStall() {
+        return ResilientProducer.StallDiagnosis.explain(clients, List.of("t"), Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, NaN, has 1 partition instead of 3", "3, 250, throttled it for up to 250 ms"})
+    void reportsWhatItsOwnClientShows(int partitions, double throttleMs, String expected) throws Exception {
+        var finding = new CompletableFuture<Optional<String>>();
+        Listener untilFound = new Listener() {
+            @Override
+            public void onClientFinding(Optional<String> found) {
+                finding.complete(found);
+            }
+
+            @Override
+            public boolean onProgress(long acknowledged) {
+                return !finding.isDone();
+            }
+        };
+        var producer = new ScriptedProducer(new Response[0]) {
+            @Override
+            public List<PartitionInfo> partitionsFor(String topic) {
+                return Collections.nCopies(partitions, new PartitionInfo(topic, 0, null, null, null));
+            }
+        };
+        try (Metrics metrics = new Metrics()) {
+            metrics.addMetric(
+                    metrics.metricName("produce-throttle-time-max", "producer-metrics"), (config, now) -> throttleMs);
+            metrics.metrics().forEach(producer::setMockMetrics);
+            send(settings(new Pace(10, Long.MAX_VALUE, TestCluster.PATIENCE, 1), Mode.RESILIENT), untilFound, producer);
+        }
+
+        assertTrue(
+                finding.join().orElseThrow().contains(expected), finding.join().toString());
+    }
+
+    private String notices() {
+        return err.toString().replaceAll("\\d{4}-\\S+Z", "TIME");
+    }
+
     private Report report() {
         ResilientProducer command = new ResilientProducer();
         command.topic = "t";
@@ -338,7 +392,7 @@ class ResilientSenderTest {
         }
 
         @Override
-        public void close() {
+        public void close(Duration timeout) {
             atClose.forEach(Runnable::run);
         }
     }

@@ -36,7 +36,8 @@ public final class PlantedIncident {
                 ports,
                 Set.of(),
                 Set.of(1, 2),
-                new WatchIsr.Topics(topics, partitions, Set.of()),
+                Set.of(),
+                new WatchIsr.Topics(topics, partitions, Set.of(), List.of()),
                 List.of(recoveries));
     }
 

@@ -36,7 +36,7 @@ class KafkaVersionsTest {
     void aClusterIsSeenWithWhatItsVersionTells(PlantedBrokers.Kind kind) throws Exception {
         boolean hasQuorum = kind != PlantedBrokers.Kind.ZOOKEEPER;
         try (PlantedBrokers brokers = new PlantedBrokers(kind, 0)) {
-            String none = "no KRaft quorum (the cluster uses ZooKeeper)";
+            String none = "no KRaft quorum reported";
             List<String> state = List.of(
                     hasQuorum ? "controller 2 epoch 7" : none,
                     "brokers 1,2,3",
@@ -50,7 +50,7 @@ class KafkaVersionsTest {
             String voters = hasQuorum
                     ? "With this fault, 2 of 3 voters remain, so the quorum holds."
                             + " The links between the remaining nodes can't be checked."
-                    : "The cluster uses ZooKeeper, so it has no KRaft quorum.";
+                    : "The cluster reports no KRaft quorum.";
             String victim = "node 2 (kafka02)" + (hasQuorum ? ", the active controller" : "");
             String impact = ask(brokers, KillNode::run, DRY).err();
             String partitions = "Of 3 partitions, 0 fall under min ISR and 0 go offline.";

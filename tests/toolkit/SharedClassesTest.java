@@ -28,9 +28,9 @@ class SharedClassesTest {
                 + " PartitionReplicas PartitionState Phrases ReleasablePipe StallDiagnosis Terminal",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
                 + " Observations QuorumSample QuorumStatus",
-        "KillNode, ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap MinIsrs"
-                + " NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState"
-                + " ProgramSecrets QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
+        "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
+            + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
+            + " QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
         "WatchIsr, ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumSample QuorumStatus Reassignments StatusArea",

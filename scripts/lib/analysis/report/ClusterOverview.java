@@ -69,6 +69,8 @@ public record ClusterOverview(
             Long bytes) {}
 
     public record State(String name, boolean blocksWrites) {
+        static final State UNKNOWN = new State("unknown", false);
+
         static State of(WatchIsr.PartitionState state) {
             return new State(state.toString(), state.blocksWrites());
         }
@@ -103,7 +105,7 @@ public record ClusterOverview(
     /** Returns the headline's CSS class. A reassignment alone isn't a problem. */
     private static String severityOf(WatchIsr.Snapshot seen, WatchIsr.Findings findings) {
         if (!seen.alive()
-                || seen.affected().stream()
+                || seen.allAffected().stream()
                         .anyMatch(partition -> partition.state().blocksWrites())) {
             return "fail";
         }
@@ -140,7 +142,8 @@ public record ClusterOverview(
             List<Partition> rows = new ArrayList<>();
             for (WatchIsr.PartitionReplicas partition : byTopic.getOrDefault(name, List.of())) {
                 TopicDetails known = hasRespondingLeader(partition, seen) ? details : TopicDetails.UNKNOWN;
-                rows.add(partitionRow(partition, State.of(states.get(partition)), known));
+                boolean isUnknown = !seen.isUnderstood() && states.get(partition) == WatchIsr.PartitionState.HEALTHY;
+                rows.add(partitionRow(partition, isUnknown ? State.UNKNOWN : State.of(states.get(partition)), known));
             }
 
             // The lab watches its topics before it creates them.

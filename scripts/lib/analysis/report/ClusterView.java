@@ -85,7 +85,7 @@ public final class ClusterView {
         boolean isFresh = Duration.between(quorumAt, Instant.now()).compareTo(FRESH) < 0;
         Replica leader = isFresh ? voters.get(quorum.leader()) : null;
         List<Map<String, Object>> nodes = new ArrayList<>();
-        seen.nodes().forEach((id, port) -> {
+        seen.allNodes().forEach(id -> {
             Map<String, Object> node = node(id, seen);
             addVoter(node, voters.get(id), leader);
             nodes.add(node);
@@ -111,7 +111,7 @@ public final class ClusterView {
         KillNode.Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);
-        node.put("port", seen.nodes().get(id).toString());
+        node.put("port", seen.describePort(id));
         node.put("broker", seen.brokers().contains(id) ? "unfenced" : "fenced");
         node.put("address", target == null ? null : target.host() + ":" + target.port());
         node.put("state", target == null ? null : target.state().toString());

@@ -21,6 +21,8 @@ import scripts.lib.core.kafka.PartitionState;
  * @param uncertainBrokers the brokers that are neither provably serving nor provably down
  * @param blockedTopics the internal topics that the cluster is unable to create
  * @param links the faults of the links between nodes, which are known only for the local cluster
+ * @param uncleanTopics the topics that allow unclean elections
+ * @param notes the remarks that don't affect the exit code
  */
 public record ClusterHealth(
         QuorumHealth quorum,
@@ -30,7 +32,29 @@ public record ClusterHealth(
         List<PartitionReplicas> partitions,
         List<BlockedTopic> blockedTopics,
         List<Unchecked> unchecked,
-        Optional<LinkFaults> links) {
+        Optional<LinkFaults> links,
+        Set<String> uncleanTopics,
+        List<String> notes) {
+
+    /** The metadata of several clusters can't be combined, so nothing else is reported. */
+    static ClusterHealth ofSeparateClusters(List<NodeProblem> problems) {
+        var rest =
+                Unchecked.of("the nodes and the partitions", "the addresses lead to " + problems.size() + " clusters");
+        List<Integer> brokers =
+                problems.stream().map(NodeProblem::node).distinct().sorted().toList();
+        return new ClusterHealth(
+                QuorumHealth.UNKNOWN,
+                brokers,
+                problems,
+                Set.of(),
+                List.of(),
+                List.of(),
+                List.of(rest),
+                Optional.empty(),
+                Set.of(),
+                List.of());
+    }
+
     /** Returns the model that predicts the impact of further faults. */
     ImpactModel model(Set<Integer> downBrokers) {
         int controller = quorum.isKnown() || quorum.isLost() ? quorum.controller() : ImpactModel.ZOOKEEPER;

@@ -37,7 +37,8 @@ public final class HealthEvent {
                 .with("partitionFaults", partitionEntries)
                 .with("topicFaults", topicEntries)
                 .with("reassignments", health.reassignmentCount())
-                .with("notShown", unchecked);
+                .with("notShown", unchecked)
+                .with("notes", health.notes());
         restart.ifPresent(forecast -> fields.with("restart", restartFields(forecast)));
         return fields.asMap();
     }

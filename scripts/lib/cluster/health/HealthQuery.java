@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
@@ -22,6 +23,7 @@ import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PortState;
 
 /**
@@ -62,7 +64,8 @@ public final class HealthQuery {
             try {
                 ConnectedAdmin.turnTo(admin, source, connection.totalTimeoutMs());
                 QuorumQuery quorumQuery = new QuorumQuery(connection, observer, admin);
-                return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery, dataDir);
+                return new HealthQuery(connection, admin, executor, nodeToRestart)
+                        .query(quorumQuery, observer.contact.view(), dataDir);
             } finally {
                 admin.close(Duration.ZERO);
             }
@@ -71,11 +74,16 @@ public final class HealthQuery {
         }
     }
 
-    private ClusterHealth query(QuorumQuery quorumQuery, Path dataDir) throws Exception {
+    private ClusterHealth query(QuorumQuery quorumQuery, NodeView view, Path dataDir) throws Exception {
+        Future<List<NodeProblem>> separate =
+                executor.submit(new AddressSurvey(connection, view, executor)::findSeparateClusters);
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
         QuorumHealth quorum = quorumQuery.run();
         unchecked.addAll(quorumQuery.unchecked());
+        if (!separate.get().isEmpty()) {
+            return ClusterHealth.ofSeparateClusters(separate.get());
+        }
 
         // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.
         List<BrokerStatus> brokers = brokerQuery.probeAgain(firstProbes, broker -> {
@@ -89,9 +97,13 @@ public final class HealthQuery {
 
         // The ISRs are read last. An earlier ISR could still contain a broker that has been restarted since.
         LogDirQuery logDirs = new LogDirQuery(admin, serving, connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+
+        // While its connections are busy, the client would turn to any broker, even to one that rejects it.
+        logDirs.await();
         PartitionQuery partitions = new PartitionQuery(admin);
         partitions.run();
-        logDirs.await();
+        partitions.reportForeign(
+                view.isApacheKafka(), brokers.stream().map(BrokerStatus::id).toList());
         unchecked.addAll(logDirs.unchecked());
         findHiddenTopics(logDirs, partitions).ifPresent(unchecked::add);
 
@@ -107,9 +119,12 @@ public final class HealthQuery {
         unchecked.addAll(nodes.unchecked());
 
         addPartitionDetails(partitions, quorum, nodes, serving);
-        List<BlockedTopic> blockedTopics = findBlockedTopics(partitions, logDirs, nodes, serving);
+        InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes, serving);
+        brokerQuery.findUnprovenAddresses(brokers).ifPresent(unchecked::add);
+        Set<String> unclean = partitions.findUncleanTopics(connection.requestTimeoutMs());
 
         List<NodeProblem> problems = new ArrayList<>(nodes.problems());
+        problems.replaceAll(quorumQuery::explain);
         problems.addAll(logDirs.problems());
         problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
         return new ClusterHealth(
@@ -118,9 +133,11 @@ public final class HealthQuery {
                 problems,
                 nodes.uncertainBrokers(),
                 partitions.partitions(),
-                blockedTopics,
+                internal.blocked(),
                 unchecked,
-                LocalLinks.read(dataDir, brokerQuery.clusterId()));
+                LocalLinks.read(dataDir, brokerQuery.clusterId()),
+                unclean,
+                FailoverNotes.of(partitions.partitions(), serving, internal.withOneReplica(), unclean));
     }
 
     private Map<Integer, ControllerPort> checkControllerPorts(QuorumHealth quorum, QuorumQuery quorumQuery) {
@@ -168,19 +185,19 @@ public final class HealthQuery {
     }
 
     /** Kafka also assigns new replicas to fenced brokers, so these count too. */
-    private List<BlockedTopic> findBlockedTopics(
+    private InternalTopicQuery queryInternalTopics(
             PartitionQuery partitions, LogDirQuery logDirs, NodeDiagnosis nodes, List<Integer> serving)
             throws InterruptedException {
-        if (serving.isEmpty() || !partitions.isListed()) {
-            return List.of();
-        }
 
         Set<String> existingTopics = new TreeSet<>(partitions.topics());
         existingTopics.addAll(logDirs.topicsOnDisk());
 
         InternalTopicQuery query = new InternalTopicQuery(existingTopics);
-        query.run(admin, serving.get(0), nodes.brokers().size(), connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+        if (!serving.isEmpty() && partitions.isListed()) {
+            query.run(
+                    admin, serving.get(0), nodes.brokers().size(), connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+        }
         unchecked.addAll(query.unchecked());
-        return query.blocked();
+        return query;
     }
 }

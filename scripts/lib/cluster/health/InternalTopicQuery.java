@@ -18,6 +18,7 @@ import scripts.lib.core.cli.KafkaSettings;
 final class InternalTopicQuery {
     private final List<InternalTopic> missing;
     private final List<BlockedTopic> blocked = new ArrayList<>();
+    private final List<InternalTopic> withOneReplica = new ArrayList<>();
     private final List<Unchecked> unchecked = new ArrayList<>();
 
     InternalTopicQuery(Set<String> existingTopics) {
@@ -45,6 +46,11 @@ final class InternalTopicQuery {
         return blocked;
     }
 
+    /** Returns the topics that will get one replica, although there are several brokers. */
+    List<InternalTopic> withOneReplica() {
+        return withOneReplica;
+    }
+
     List<Unchecked> unchecked() {
         return unchecked;
     }
@@ -56,6 +62,8 @@ final class InternalTopicQuery {
                 addUnchecked(List.of(topic), "the broker doesn't report " + topic.replicationSetting);
             } else if (replicationFactor.getAsInt() > brokerCount) {
                 blocked.add(new BlockedTopic(topic, replicationFactor.getAsInt(), brokerCount));
+            } else if (replicationFactor.getAsInt() == 1 && brokerCount > 1) {
+                withOneReplica.add(topic);
             }
         }
     }

@@ -83,6 +83,7 @@ final class NodeDiagnosis {
     private void diagnoseListedBroker(BrokerStatus broker) {
         if (broker.response() == PortState.REJECTS) {
             uncertain.add(broker.id());
+            broker.obstacle().ifPresent(kind -> problems.add(new NodeProblem(kind, broker.id(), broker.address())));
             unchecked.add(Unchecked.of("broker " + broker.id(), "the TLS handshake or the authentication failed"));
             return;
         }
@@ -102,10 +103,10 @@ final class NodeDiagnosis {
 
         Optional<Kind> kind = switch (state) {
             case SERVING -> diagnoseResponsive(broker);
-            case UNREACHABLE -> Optional.of(Kind.UNREACHABLE);
+            case UNREACHABLE -> Optional.of(broker.obstacle().orElse(Kind.UNREACHABLE));
             case STARTING -> Optional.of(Kind.STARTING_BROKER);
             case FENCED -> Optional.of(Kind.FENCED_BROKER);
-            case SILENT -> Optional.of(Kind.SILENT_BROKER);
+            case SILENT -> Optional.of(broker.obstacle().orElse(Kind.SILENT_BROKER));
             case DEAD ->
                 Optional.of(
                         broker.node().isFenced() && isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER);

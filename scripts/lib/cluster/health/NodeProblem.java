@@ -9,17 +9,43 @@ import java.util.stream.Collectors;
 /**
  * A problem that the health check found on a node.
  *
- * @param location the node's address or, for a disk problem, the path of the log directory
+ * @param location the node's address, the path of a log directory, or a replaced voter's old directory ID
  */
 public record NodeProblem(Kind kind, int node, String location) {
     /** The kinds of problems, with the most severe first. Their names appear in the output and in events. */
     public enum Kind {
+        SEPARATE_CLUSTER(
+                "broker",
+                "exists in several separate clusters, which have different IDs",
+                "belong to separate clusters, which have different IDs",
+                "list only one cluster in -b, or format all nodes with the same cluster ID and voters"),
+        SEPARATE_QUORUM(
+                "broker",
+                "exists in several separate clusters, each with its own quorum",
+                "belong to separate clusters, each with its own quorum",
+                "give each node its own node.id, and the same controller.quorum.voters or --initial-controllers"),
+        WRONG_ADDRESS(
+                "broker",
+                "advertises an address that leads to another node",
+                "advertise addresses that lead to other nodes",
+                "correct advertised.listeners on node %d"),
+        EXPIRED_CERTIFICATE(
+                "broker",
+                "has an expired certificate",
+                "have expired certificates",
+                "renew it in ssl.keystore.location on node %d"),
         UNREACHABLE(
                 "broker",
                 "advertises an address that cannot be reached from here",
                 "advertise addresses that cannot be reached from here",
                 "correct advertised.listeners, unless node %d is starting"),
         DEAD_VOTER("voter", "is dead", "are dead", "start node %d"),
+        REPLACED_VOTER(
+                "voter",
+                "has lost its vote because its directory ID has changed",
+                "have lost their votes because their directory IDs have changed",
+                "use kafka-metadata-quorum.sh to run remove-controller with --controller-id %1$d and"
+                        + " --controller-directory-id=%2$s, and then add-controller on node %1$d"),
         ABSENT_VOTER(
                 "voter",
                 "does not follow the active controller",
@@ -77,7 +103,7 @@ public record NodeProblem(Kind kind, int node, String location) {
         }
 
         boolean isVoterProblem() {
-            return this == DEAD_VOTER || this == ABSENT_VOTER || this == LAGGING_VOTER;
+            return this == DEAD_VOTER || this == REPLACED_VOTER || this == ABSENT_VOTER || this == LAGGING_VOTER;
         }
 
         boolean isDiskProblem() {
@@ -106,6 +132,6 @@ public record NodeProblem(Kind kind, int node, String location) {
 
     /** Returns the suggested fix, such as "start node 2". */
     String advice() {
-        return String.format(Locale.ROOT, kind.adviceFormat, node);
+        return String.format(Locale.ROOT, kind.adviceFormat, node, location);
     }
 }

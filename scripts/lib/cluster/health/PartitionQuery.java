@@ -19,7 +19,11 @@ import scripts.lib.core.kafka.Reassignments;
 
 /** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
 final class PartitionQuery {
+    /** The settings are expensive for a broker, so a mere note isn't worth reading more of them. */
+    private static final int MAX_TOPICS_FOR_NOTES = 500;
+
     private final Admin admin;
+    private final Map<String, MinIsrs.Policy> policies = new TreeMap<>();
     private final Set<String> topics = new TreeSet<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
     private final List<Unchecked> unchecked = new ArrayList<>();
@@ -71,6 +75,35 @@ final class PartitionQuery {
         return unchecked;
     }
 
+    /** Kafka's rules would give a wrong state for a partition of another kind of server. */
+    void reportForeign(boolean isApacheKafka, List<Integer> listedBrokers) {
+        long foreign = partitions.stream()
+                .filter(partition -> !partition.followsKafkasRules(isApacheKafka, listedBrokers))
+                .count();
+        if (foreign > 0) {
+            unchecked.add(Unchecked.of(
+                    "the replicas of " + HealthText.count(foreign, "partition"),
+                    "their state is unknown, because the metadata doesn't follow Apache Kafka's rules"));
+        }
+    }
+
+    /** Returns the topics with several replicas that allow unclean elections. Call this after adding the min ISRs. */
+    Set<String> findUncleanTopics(int timeoutMs) throws InterruptedException {
+        Set<String> replicated = new TreeSet<>();
+        partitions.stream()
+                .filter(partition -> partition.replicas().size() > 1)
+                .forEach(partition -> replicated.add(partition.topic()));
+        List<String> unread = replicated.stream()
+                .filter(topic -> !policies.containsKey(topic))
+                .limit(MAX_TOPICS_FOR_NOTES)
+                .toList();
+        policies.putAll(MinIsrs.query(admin, unread, timeoutMs).policies());
+
+        replicated.removeIf(
+                topic -> !policies.containsKey(topic) || !policies.get(topic).allowsUncleanElection());
+        return replicated;
+    }
+
     /** Marks the replicas that a reassignment is adding. This needs an active controller. */
     void addReassignments(int timeoutMs) throws InterruptedException {
         if (partitions.stream().allMatch(PartitionReplicas::hasFullIsr)) {
@@ -111,6 +144,7 @@ final class PartitionQuery {
     private MinIsrs fetchMinIsrs(List<String> selected, List<Integer> futureLeaders, int timeoutMs)
             throws InterruptedException {
         MinIsrs minIsrs = MinIsrs.query(admin, selected, timeoutMs);
+        policies.putAll(minIsrs.policies());
 
         Map<String, Integer> failuresByReason = new TreeMap<>();
         if (!minIsrs.unreported().isEmpty()) {

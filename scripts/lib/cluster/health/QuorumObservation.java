@@ -22,11 +22,19 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
     private static final long MAX_DURATION_MS = 4_000;
 
     Progress progressOf(int node) {
+        return progressOf(node, last.replica(node));
+    }
+
+    /** A node with a new disk serves as a broker, although its voter is gone. */
+    Progress brokerProgressOf(int node) {
+        return progressOf(node, last.replacementOf(node).orElse(last.replica(node)));
+    }
+
+    private Progress progressOf(int node, Replica replica) {
         if (node == last.leader()) {
             return Progress.CAUGHT_UP;
         }
 
-        Replica replica = last.replica(node);
         long provingTimeMs = first.timeMs() + QuorumSample.HELD_FETCH_MS;
         boolean hasNewRecords =
                 replica.logEndOffset() > first.replica(first.leader()).logEndOffset();
@@ -35,7 +43,8 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
             return Progress.CAUGHT_UP;
         }
 
-        boolean isFetching = replica.lastFetchMs() > provingTimeMs && fetchAgeMs(node) < MAX_LAG_MS;
+        boolean isFetching =
+                replica.lastFetchMs() > provingTimeMs && last.timeMs() - replica.lastFetchMs() < MAX_LAG_MS;
         return isFetching ? Progress.BEHIND : Progress.SILENT;
     }
 

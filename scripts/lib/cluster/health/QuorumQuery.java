@@ -58,7 +58,21 @@ final class QuorumQuery {
     }
 
     Progress progressOf(int node) {
-        return observation.map(seen -> seen.progressOf(node)).orElse(Progress.UNKNOWN);
+        return observation.map(seen -> seen.brokerProgressOf(node)).orElse(Progress.UNKNOWN);
+    }
+
+    /** Names the cause of a voter's problem if its node has returned with another disk. */
+    NodeProblem explain(NodeProblem problem) {
+        int node = problem.node();
+        return observation
+                .map(QuorumObservation::last)
+                .filter(quorum -> problem.kind().isVoterProblem()
+                        && quorum.replacementOf(node).isPresent())
+                .map(quorum -> new NodeProblem(
+                        NodeProblem.Kind.REPLACED_VOTER,
+                        node,
+                        quorum.replica(node).directoryId().toString()))
+                .orElse(problem);
     }
 
     /** Returns the voter's controller endpoint, if it is known. */

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Phrases;
 import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.PartitionReplicas;
 
@@ -194,7 +195,22 @@ public record RestartForecast(
         String verdict = isRefused() ? "No: node " + node + " can't" : "Yes: node " + node + " can";
         boolean assumesLinks = !isRefused() && health.links().isEmpty();
         String caveat = assumesLinks ? " The links between the remaining nodes can't be checked." : "";
-        return verdict + " restart safely. " + describeImpact() + "." + caveat;
+        return verdict + " restart safely. " + describeImpact() + "." + describeLoss() + caveat;
+    }
+
+    private String describeLoss() {
+        ImpactModel now = health.model(health.downBrokers());
+        ImpactModel during = duringRestart();
+        var atRisk = unwritable.stream()
+                .filter(partition -> health.uncleanTopics().contains(partition.topic()))
+                .filter(partition -> partition.leavesOnlyStaleReplicas(now, during))
+                .map(PartitionReplicas::partition)
+                .toList();
+        String names = Cli.printable(Phrases.firstOf(atRisk, MAX_LISTED_TOPICS));
+        return atRisk.isEmpty()
+                ? ""
+                : " Acknowledged records may be lost in " + names
+                        + ", because an unclean election can promote a replica that is behind.";
     }
 
     /** Describes the impact on writes and on the quorum. If the quorum would be lost, that comes first. */

@@ -118,8 +118,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {
                 direct = false; // and no broker is asked for it instead
-                common.say("This cluster uses ZooKeeper instead of a KRaft quorum, so controller elections won't be"
-                        + " shown.");
+                common.say("This cluster reports no KRaft quorum, so controller elections won't be" + " shown.");
                 return;
             }
             if (e.getCause() instanceof ClusterAuthorizationException) {

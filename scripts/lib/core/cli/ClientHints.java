@@ -2,14 +2,18 @@ package scripts.lib.core.cli;
 
 import static scripts.lib.core.cli.ExitCodes.*;
 
+import java.time.*;
 import java.util.*;
 import java.util.function.*;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 
-/** Parses client properties, and notices misspelled ones. */
+/** Parses client properties, and points out what a client keeps to itself. */
 public final class ClientHints {
     /** Clients in other languages use librdkafka, which has its own names. */
     private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
@@ -39,6 +43,27 @@ public final class ClientHints {
             String unknown = "The Kafka client has no property " + name + ".";
             correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
         }
+    }
+
+    /** A producer remembers the brokers' throttling for about a minute. */
+    public static Optional<String> findThrottling(Map<MetricName, ? extends Metric> metrics) {
+        return metrics.entrySet().stream()
+                .filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))
+                .map(metric -> ((Number) metric.getValue().metricValue()).longValue())
+                .filter(delayMs -> delayMs > 0)
+                .max(Comparator.naturalOrder())
+                .map(delayMs -> "A quota limits this client. The brokers throttled it for up to " + delayMs + " ms.");
+    }
+
+    /**
+     * A producer that never gets its ID from the controller never expires a record, so its caller has to give up.
+     */
+    public static Duration maxDeliveryTime(Properties properties) {
+        Map<Object, Object> settings = new HashMap<>(ProducerConfig.configDef().defaultValues());
+        settings.putAll(properties);
+        return Duration.ofMillis(Stream.of("delivery.timeout.ms", "request.timeout.ms", "linger.ms")
+                .mapToLong(name -> Long.parseLong(settings.get(name).toString().strip()))
+                .sum());
     }
 
     static Optional<String> correct(String name) {

@@ -7,11 +7,9 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.kafka.ClusterJudge;
@@ -338,17 +336,8 @@ public final class ClusterObserver implements AutoCloseable {
 
     private Runnable readVoterSettings(NodeClient broker, int timeoutMs)
             throws NodeClient.Failure, InterruptedException {
-        var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
-                .setResourceType(ConfigResource.Type.BROKER.id())
-                .setResourceName(broker.node.idString())
-                .setConfigurationKeys(List.of(STATIC_VOTERS, DYNAMIC_VOTERS));
-        var request =
-                new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(List.of(resource)));
-
         Map<String, String> settings = new HashMap<>();
-        for (var result : ((DescribeConfigsResponse) broker.send(request, timeoutMs))
-                .data()
-                .results()) {
+        for (var result : broker.describeSettings(List.of(STATIC_VOTERS, DYNAMIC_VOTERS), timeoutMs)) {
             result.configs().forEach(setting -> settings.put(setting.name(), setting.value()));
         }
 

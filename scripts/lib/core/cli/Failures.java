@@ -20,6 +20,8 @@ public final class Failures {
             return new Exit(exit.getAsInt(), e.getMessage());
         } else if (e instanceof InterruptedException) {
             return new Exit(INTERRUPTED, "Interrupted.");
+        } else if (e instanceof SslAuthenticationException) {
+            return unreachable(cluster, reason(e) + ". Run './jbang health' to see which brokers are affected");
         } else if (e instanceof AuthenticationException) {
             return unreachable(cluster, reason(e));
         } else if (e instanceof AuthorizationException) {

@@ -9,8 +9,11 @@ import java.util.concurrent.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -133,11 +136,13 @@ public final class NodeClient implements AutoCloseable {
             apis = (ApiVersionsResponse) send(new ApiVersionsRequest.Builder(), timeoutMs);
         } catch (UnsupportedVersionException e) {
             // A server may accept this request only in the handshake.
-            return readMetadata(-1, timeoutMs);
+            return readMetadata(-1, false, timeoutMs);
         }
 
         long offset = apis.data().finalizedFeaturesEpoch();
         boolean isController = apis.apiVersion(ApiKeys.METADATA.id) == null;
+        boolean isApacheKafka = apis.apiVersion(ApiKeys.DESCRIBE_QUORUM.id) != null
+                || apis.apiVersion(ApiKeys.LEADER_AND_ISR.id) != null;
         var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
 
         if (describeCluster != null && (isController || describeCluster.maxVersion() >= LISTS_FENCED_BROKERS)) {
@@ -146,20 +151,42 @@ public final class NodeClient implements AutoCloseable {
                     new DescribeClusterRequestData().setEndpointType(type.id()).setIncludeFencedBrokers(!isController);
             var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
             if (cluster.data().errorCode() == 0) {
-                return new NodeView(cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController);
+                return new NodeView(
+                        cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
             }
         }
-        return isController ? new NodeView("", offset, List.of(), true) : readMetadata(offset, timeoutMs);
+        return isController
+                ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                : readMetadata(offset, isApacheKafka, timeoutMs);
     }
 
-    private NodeView readMetadata(long offset, int timeoutMs) throws Failure, InterruptedException {
+    private NodeView readMetadata(long offset, boolean isApacheKafka, int timeoutMs)
+            throws Failure, InterruptedException {
         MetadataResponse metadata = metadata(timeoutMs);
-        return new NodeView(Objects.toString(metadata.clusterId(), ""), offset, sorted(metadata.brokersById()), false);
+        return new NodeView(
+                Objects.toString(metadata.clusterId(), ""),
+                offset,
+                sorted(metadata.brokersById()),
+                false,
+                isApacheKafka);
     }
 
     /** Returns the metadata without any topics. */
     public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
         return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+    }
+
+    /** Reads some settings of this client's broker. */
+    public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(List<String> names, int timeoutMs)
+            throws Failure, InterruptedException {
+        var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName(node.idString())
+                .setConfigurationKeys(names);
+        var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+        return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
+                .data()
+                .results();
     }
 
     private static List<Node> sorted(Map<Integer, Node> nodesById) {

@@ -8,6 +8,8 @@ import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.kafka.Acks;
 import scripts.lib.core.kafka.AffectedPartition;
 import scripts.lib.core.kafka.ClusterNodes;
@@ -23,6 +25,7 @@ public final class StallDiagnosis {
 
     private static final int LOOKUP_MS = 3_000;
     private static final int PROBE_TIMEOUT_MS = 1_000;
+    private static final int QUORUM_TIMEOUT_MS = 1_500;
     private static final int MAX_NAMES = 8;
 
     private final Clients clients;
@@ -31,6 +34,8 @@ public final class StallDiagnosis {
     private final List<PartitionReplicas> partitions = new ArrayList<>();
     private int probeTimeoutMs = PROBE_TIMEOUT_MS;
     private boolean isMinIsrDenied;
+    private boolean isTopicMissing;
+    private boolean isQuorumSilent;
 
     private StallDiagnosis(Clients clients, List<String> topics) {
         this.clients = clients;
@@ -38,11 +43,11 @@ public final class StallDiagnosis {
     }
 
     /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
-    public static String explain(Clients clients, List<String> topics) {
+    public static String explain(Clients clients, List<String> topics, Optional<String> clientFinding) {
         StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
         try {
             diagnosis.readMetadata();
-            return diagnosis.describeCause(diagnosis.findSilentAddresses());
+            return diagnosis.describeCause(diagnosis.findSilentAddresses(), clientFinding);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "The search for the cause was interrupted.";
@@ -64,8 +69,26 @@ public final class StallDiagnosis {
             isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
             MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+            isQuorumSilent = isQuorumSilent(client);
         } catch (ExecutionException | RuntimeException e) {
             // The bootstrap addresses can still be probed.
+            isTopicMissing = e.getCause() instanceof UnknownTopicOrPartitionException;
+        }
+    }
+
+    /** A request that is denied or unsupported says nothing about the quorum. */
+    private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
+        try {
+            var options = new DescribeMetadataQuorumOptions()
+                    .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
+            return client.admin()
+                            .describeMetadataQuorum(options)
+                            .quorumInfo()
+                            .get()
+                            .leaderId()
+                    < 0;
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof RetriableException;
         }
     }
 
@@ -86,7 +109,7 @@ public final class StallDiagnosis {
     }
 
     /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-    private String describeCause(List<String> silentAddresses) {
+    private String describeCause(List<String> silentAddresses, Optional<String> clientFinding) {
         List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
         List<String> sentences = new ArrayList<>();
         describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
@@ -101,10 +124,16 @@ public final class StallDiagnosis {
         if (!silentAddresses.isEmpty()) {
             sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
         }
+        clientFinding.ifPresent(sentences::add);
+        if (isTopicMissing) {
+            sentences.add((topics.size() == 1 ? "Topic " + topics.get(0) : "One of the topics") + " no longer exists.");
+        }
+        if (isQuorumSilent) {
+            sentences.add("No active controller responded, so an election is running or the quorum may be lost.");
+        }
         if (sentences.isEmpty()) {
-            String watch = Invocation.command("watch-isr", List.of("--topic", String.join(",", topics)));
             String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
-            sentences.add(outcome + " Run '" + watch + "' to follow the replicas.");
+            sentences.add(outcome + " Run './jbang health' to check the cluster.");
         }
         return String.join(" ", sentences);
     }

@@ -92,6 +92,11 @@ public record ClusterJudge(Observations seen, long nowMs, boolean trustsSilence)
         boolean isLeaderRuledOut = isMajorityDown(seen.voters.keySet())
                 || (seen.reply == Observations.Reply.NO_LEADER && nowMs - seen.replyMs < QUORUM_RESPONSE_MS);
         long frozenMs = Math.min(unansweredMs(), stallMs.orElse(isLeaderRuledOut ? Long.MAX_VALUE : 0));
+        if (seen.reply == Observations.Reply.NO_LEADER && isMajorityDown(seen.voters.keySet())) {
+            // The last survivor describes itself as the leader for a while, although the stall has begun.
+            frozenMs = stallMs.orElse(frozenMs);
+        }
+
         var likelyVoters = seen.voters.isEmpty() ? ClusterNodes.ids(seen.brokers) : seen.voters.keySet();
         if (frozenMs > (isMajorityDown(likelyVoters) ? STALL_WITHOUT_MAJORITY_MS : MAX_ELECTION_MS)) {
             return QuorumStatus.LOST;

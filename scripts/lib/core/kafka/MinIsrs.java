@@ -4,6 +4,7 @@ package scripts.lib.core.kafka;
 
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -14,12 +15,26 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param inherited the topics that have no value of their own
  * @param unreported the topics for which the broker omits the setting
  * @param failures the topics whose settings couldn't be read
+ * @param policies the further settings in the same response that matter after a fault
  */
 public record MinIsrs(
         Map<String, Integer> byTopic,
         Set<String> inherited,
         Set<String> unreported,
-        Map<String, ExecutionException> failures) {
+        Map<String, ExecutionException> failures,
+        Map<String, Policy> policies) {
+    public record Policy(boolean allowsUncleanElection, boolean isCompacted) {
+        static Policy of(Function<String, ConfigEntry> settings) {
+            return new Policy(
+                    contains(settings.apply("unclean.leader.election.enable"), "true"),
+                    contains(settings.apply("cleanup.policy"), "compact"));
+        }
+
+        private static boolean contains(ConfigEntry setting, String word) {
+            return setting != null && String.valueOf(setting.value()).contains(word);
+        }
+    }
+
     private static final String NAME = "min.insync.replicas";
 
     /** Reads the settings of all the topics with one request. */
@@ -27,11 +42,14 @@ public record MinIsrs(
         var resources = topics.stream().map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic));
         var responses = admin.describeConfigs(resources.toList(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
 
-        MinIsrs found = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+        MinIsrs found =
+                new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
         for (var response : responses.values().entrySet()) {
             String topic = response.getKey().name();
             try {
-                found.addTopic(topic, response.getValue().get().get(NAME));
+                var settings = response.getValue().get();
+                found.addTopic(topic, settings.get(NAME));
+                found.policies.put(topic, Policy.of(settings::get));
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                     found.failures.put(topic, e);
@@ -72,18 +90,20 @@ public record MinIsrs(
 
         Map<String, Integer> raised = new HashMap<>(byTopic);
         inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
-        return new MinIsrs(raised, inherited, unreported, failures);
+        return new MinIsrs(raised, inherited, unreported, failures, policies);
     }
 
     /** Merges a later result for the topics that still exist. If a request has failed, the known value stays. */
     public MinIsrs updatedWith(MinIsrs later, Set<String> topics) {
-        MinIsrs merged = new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>());
+        MinIsrs merged =
+                new MinIsrs(new HashMap<>(), new HashSet<>(), new HashSet<>(), new TreeMap<>(), new HashMap<>());
         for (String topic : topics) {
             boolean isAbsent =
                     !byTopic.containsKey(topic) && !failures.containsKey(topic) && !unreported.contains(topic);
             MinIsrs source = isAbsent || later.byTopic.containsKey(topic) ? later : this;
             merged.byTopic.compute(topic, (name, none) -> source.byTopic.get(name));
             merged.failures.compute(topic, (name, none) -> source.failures.get(name));
+            merged.policies.compute(topic, (name, none) -> source.policies.get(name));
             if (source.inherited.contains(topic)) {
                 merged.inherited.add(topic);
             } else if (source.unreported.contains(topic)) {
@@ -91,6 +111,12 @@ public record MinIsrs(
             }
         }
         return merged;
+    }
+
+    public Set<String> topicsWith(Predicate<Policy> condition) {
+        Set<String> topics = new TreeSet<>(policies.keySet());
+        topics.removeIf(topic -> !condition.test(policies.get(topic)));
+        return topics;
     }
 
     public boolean hasFailure(Class<? extends Exception> type) {

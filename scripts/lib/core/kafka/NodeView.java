@@ -8,8 +8,9 @@ import org.apache.kafka.common.Node;
  *
  * @param offset the node's position in the metadata log, or -1 if it reports none
  * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
+ * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
  */
-public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController) {
+public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
     /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
     public boolean mayComeFrom(int id) {
         return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);

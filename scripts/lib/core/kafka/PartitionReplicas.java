@@ -3,6 +3,7 @@
 package scripts.lib.core.kafka;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Node;
@@ -116,6 +117,22 @@ public record PartitionReplicas(
                 .filter(id -> !adding.contains(id) || downBrokers.contains(id))
                 .sorted()
                 .toList();
+    }
+
+    /**
+     * Other servers may name no replicas, or leave a dead broker in the ISR. Apache Kafka omits an in-sync broker
+     * from its list only if that broker lacks the client's listener.
+     */
+    public boolean followsKafkasRules(boolean isApacheKafka, Collection<Integer> listedBrokers) {
+        return !replicas.isEmpty() && (isApacheKafka || !isOnline() || listedBrokers.containsAll(isr));
+    }
+
+    /** Returns true if the fault leaves only replicas that are behind, which an unclean election would promote. */
+    public boolean leavesOnlyStaleReplicas(ImpactModel before, ImpactModel after) {
+        List<Integer> current = liveIsr(Set.copyOf(before.downBrokers()));
+        return !current.isEmpty()
+                && current.size() < replicas.size()
+                && after.downBrokers().containsAll(current);
     }
 
     /** Returns true if the partition has a leader once the cluster has reacted to its faults. */

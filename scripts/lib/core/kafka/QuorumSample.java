@@ -86,6 +86,19 @@ public record QuorumSample(
         return idsOf(voters.stream().filter(voter -> isRecent(voter.lastFetchMs)));
     }
 
+    public Set<Integer> absentVoters() {
+        return idsOf(voters.stream().filter(voter -> !isRecent(voter.lastFetchMs)));
+    }
+
+    /** If a voter has returned with an empty disk, it fetches as an observer with another directory ID. */
+    public Optional<Replica> replacementOf(int voter) {
+        return observers.stream()
+                .filter(observer -> observer.id == voter && isRecent(observer.lastFetchMs))
+                .filter(observer ->
+                        absentVoters().contains(voter) && !observer.directoryId.equals(replica(voter).directoryId))
+                .findAny();
+    }
+
     /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
     public Set<Integer> caughtUp() {
         return idsOf(voters.stream().filter(voter -> isRecent(voter.lastCaughtUpMs)));

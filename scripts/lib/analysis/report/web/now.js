@@ -265,6 +265,9 @@ function describeCluster(run) {
  */
 function isResponsive(run, nodeId) {
   const node = run.cluster?.nodes.find(({ id }) => id === nodeId);
+  if (node?.port === 'unknown') {
+    return node.broker !== 'fenced';
+  }
   return node ? !/refuses|silent/.test(node.port) : !isBrokenAt(run, nodeId, run.end);
 }
 

@@ -24,6 +24,7 @@ const PARTITION_STATE_LABELS = {
   'at-min-isr': translate('web.topics.at-min-isr'),
   'under-replicated': translate('web.topics.under-replicated'),
   'healthy': translate('web.topics.healthy'),
+  'unknown': translate('web.compare.unknown'),
 };
 
 /** Changes only the cells that differ, so that an update doesn't take away the focus or swallow a click. */

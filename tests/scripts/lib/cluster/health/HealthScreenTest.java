@@ -40,7 +40,16 @@ class HealthScreenTest {
 
     private static ClusterHealth cluster(List<NodeProblem> problems, PartitionReplicas... partitions) {
         return new ClusterHealth(
-                QUORUM, BROKERS, problems, Set.of(), List.of(partitions), List.of(), List.of(), Optional.empty());
+                QUORUM,
+                BROKERS,
+                problems,
+                Set.of(),
+                List.of(partitions),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Set.of(),
+                List.of());
     }
 
     private static NodeProblem problem(NodeProblem.Kind kind, int broker) {
@@ -69,7 +78,16 @@ class HealthScreenTest {
                 .map(id -> problem(NodeProblem.Kind.DEAD_BROKER, id))
                 .toList();
         return new ClusterHealth(
-                QUORUM, BROKERS, problems, Set.of(), partitions, List.of(), List.of(), Optional.empty());
+                QUORUM,
+                BROKERS,
+                problems,
+                Set.of(),
+                partitions,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Set.of(),
+                List.of());
     }
 
     @ParameterizedTest
@@ -168,7 +186,9 @@ class HealthScreenTest {
                     visible,
                     List.of(),
                     unchecked,
-                    Optional.empty());
+                    Optional.empty(),
+                    Set.of(),
+                    List.of());
 
             assertEquals(Cli.INCOMPLETE, health.exitCode());
             assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());

@@ -37,7 +37,17 @@ class LinkForecastTest {
         var partition =
                 new PartitionReplicas(new TopicPartition("t", 0), 3, BROKERS, List.of(3, 1, 2), BROKERS, 2, List.of());
         var quorum = new QuorumHealth(voters.get(2), voters, voters, List.of(), "");
-        return new ClusterHealth(quorum, BROKERS, List.of(), Set.of(), List.of(partition), List.of(), List.of(), links);
+        return new ClusterHealth(
+                quorum,
+                BROKERS,
+                List.of(),
+                Set.of(),
+                List.of(partition),
+                List.of(),
+                List.of(),
+                links,
+                Set.of(),
+                List.of());
     }
 
     @ParameterizedTest

@@ -29,7 +29,16 @@ class RestartExplanationTest {
 
     private RestartForecast forecast(int node) {
         var health = new ClusterHealth(
-                quorum, NODES, problems, Set.of(), partitions, List.of(), unchecked, Optional.of(links));
+                quorum,
+                NODES,
+                problems,
+                Set.of(),
+                partitions,
+                List.of(),
+                unchecked,
+                Optional.of(links),
+                Set.of(),
+                List.of());
         return RestartForecast.of(health, node);
     }
 

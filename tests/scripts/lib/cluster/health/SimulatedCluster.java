@@ -130,7 +130,9 @@ final class SimulatedCluster {
                 partitions,
                 List.of(),
                 unchecked,
-                Optional.empty());
+                Optional.empty(),
+                Set.of(),
+                List.of());
     }
 
     private QuorumObservation observe() {

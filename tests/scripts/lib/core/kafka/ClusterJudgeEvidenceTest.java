@@ -26,7 +26,7 @@ class ClusterJudgeEvidenceTest {
     }
 
     private static NodeView view(long offset) {
-        return new NodeView("cluster", offset, BROKERS, false);
+        return new NodeView("cluster", offset, BROKERS, false, true);
     }
 
     /** The first voter is the leader, and all of them have just fetched. */
@@ -127,6 +127,17 @@ class ClusterJudgeEvidenceTest {
 
         assertEquals(status, at(atMs).status());
         assertTrue(at(atMs).isLostAtTimeout());
+    }
+
+    @Test
+    void aSurvivingLeadersLastResponsesDoNotDelayTheLoss() {
+        loseSightOfQuorum();
+        react(1_000, PortState.CLOSED, 2, 3);
+        describe(3_500, 1, 2, 3);
+        seen.onQuorumReplied(Reply.NO_LEADER, 4_001, 4_001);
+        respond(4_001, view(0), 1);
+
+        assertEquals(QuorumStatus.LOST, at(4_001).status());
     }
 
     @Test
@@ -254,7 +265,7 @@ class ClusterJudgeEvidenceTest {
     void anIsolatedBrokersOldMetadataIsNotUsed() {
         respond(1_000, view(11), 1);
         respond(1_000, view(1), 2);
-        respond(1_000, new NodeView("cluster", 0, nodes(3), false), 3);
+        respond(1_000, new NodeView("cluster", 0, nodes(3), false, true), 3);
 
         assertEquals(BROKERS, at(1_000).brokers());
         assertEquals(nodes(1, 2), at(1_000).usableBrokers());
@@ -264,7 +275,7 @@ class ClusterJudgeEvidenceTest {
     void aFencedBrokerIsNeitherUsableNorKnownToRun() {
         List<Node> brokers = List.of(BROKERS.get(0), new Node(2, "host", 2, null, true));
         respond(1_000, view(0), 1);
-        respond(1_000, new NodeView("cluster", 0, brokers, false), 1, 2);
+        respond(1_000, new NodeView("cluster", 0, brokers, false, true), 1, 2);
 
         assertEquals(nodes(1), at(1_000).usableBrokers());
         assertEquals(Set.of(1), at(1_000).running());
@@ -272,7 +283,7 @@ class ClusterJudgeEvidenceTest {
 
     @Test
     void anotherClusterTakesOverOnlyAfterEveryBrokerHasFailed() {
-        NodeView other = new NodeView("other", 0, nodes(1), false);
+        NodeView other = new NodeView("other", 0, nodes(1), false, true);
         respond(1_000, other, 1);
         assertEquals(PortState.SILENT, at(1_000).portOf(1));
 
@@ -283,7 +294,7 @@ class ClusterJudgeEvidenceTest {
 
     @Test
     void aConfigurationAddsNoVoterToThoseThatAreKnown() {
-        Observations ofController = new Observations(new NodeView("cluster", 0, nodes(11), true), HANDSHAKE_MS);
+        Observations ofController = new Observations(new NodeView("cluster", 0, nodes(11), true, true), HANDSHAKE_MS);
         Node moved = new Node(11, "moved", 11);
         ofController.addVoters(List.of(moved, new Node(12, "host", 12)));
 
@@ -310,7 +321,7 @@ class ClusterJudgeEvidenceTest {
 
     @Test
     void aBootstrapAddressSuppliesTheBrokersOnlyAfterAllKnownOnesHaveFailed() {
-        NodeView returned = new NodeView("cluster", 0, nodes(4), false);
+        NodeView returned = new NodeView("cluster", 0, nodes(4), false, true);
         seen.onBootstrapResponded(returned);
         assertEquals(BROKERS, at(0).brokers());
 

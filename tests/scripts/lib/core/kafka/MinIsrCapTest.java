@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the rules for a min ISR above the number of replicas, which changed in Kafka 3.7. */
 class MinIsrCapTest {
     private static final int TIMEOUT_MS = 1_000;
-    private static final MinIsrs MIN_ISRS = new MinIsrs(Map.of("equal", 2, "above", 3), Set.of(), Set.of(), Map.of());
+    private static final MinIsrs MIN_ISRS =
+            new MinIsrs(Map.of("equal", 2, "above", 3), Set.of(), Set.of(), Map.of(), Map.of());
 
     private final PreparedSettings cluster = new PreparedSettings();
 

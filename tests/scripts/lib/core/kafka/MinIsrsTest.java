@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the topics' values of min.insync.replicas are read and refreshed. */
 class MinIsrsTest {
+    private static final MinIsrs.Policy DEFAULTS = new MinIsrs.Policy(false, false);
+
     private static final int TIMEOUT_MS = 1_000;
 
     private final PreparedSettings cluster = new PreparedSettings();
@@ -66,7 +68,7 @@ class MinIsrsTest {
     void anInvalidValueCountsAsUnreported(String value) throws Exception {
         cluster.topic("t", override(value));
 
-        assertEquals(new MinIsrs(Map.of(), Set.of(), Set.of("t"), Map.of()), query("t"));
+        assertEquals(new MinIsrs(Map.of(), Set.of(), Set.of("t"), Map.of(), Map.of("t", DEFAULTS)), query("t"));
     }
 
     @Test
@@ -113,7 +115,12 @@ class MinIsrsTest {
         cluster.topic("granted", brokerDefault("1"));
 
         assertEquals(
-                new MinIsrs(Map.of("changed", 2, "granted", 1), Set.of("granted"), Set.of(), Map.of()),
+                new MinIsrs(
+                        Map.of("changed", 2, "granted", 1),
+                        Set.of("granted"),
+                        Set.of(),
+                        Map.of(),
+                        Map.of("changed", DEFAULTS, "granted", DEFAULTS)),
                 first.updatedWith(query("changed", "granted"), Set.of("changed", "granted")));
     }
 

@@ -1,0 +1,123 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Test;
+import scripts.KillNode.Container;
+import scripts.KillNode.State;
+import scripts.KillNode.Target;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
+
+/** Checks which container kill-node takes for a node of a cluster that it didn't start. */
+class ContainerSearchTest {
+    private final List<Container> containers = new ArrayList<>();
+    private final Map<String, Target> remembered = new HashMap<>();
+
+    /** Each container has stopped later than the previous ones. */
+    private void add(String project, String service, State state, int... ports) {
+        String name = project + "-" + service;
+        List<Node> published =
+                IntStream.of(ports).mapToObj(port -> new Node(-1, "", port)).toList();
+        containers.add(new Container(
+                name,
+                name,
+                project,
+                service,
+                List.of(service),
+                published,
+                state,
+                Instant.ofEpochSecond(containers.size())));
+    }
+
+    private static Target broker(int id, int port) {
+        return new Target(id, "", "127.0.0.1", port, "broker,controller", State.UNKNOWN);
+    }
+
+    private Map<Integer, String> place(Target... listed) {
+        var search = new KillNode.ContainerSearch(containers, Endpoint.parse("127.0.0.1:1,127.0.0.1:2"), remembered);
+        return search.place(List.of(listed)).stream()
+                .collect(Collectors.toMap(
+                        each -> each.node().id(), each -> each.container().name()));
+    }
+
+    private void assertRefused(String reason, Target... listed) {
+        KillNode.Exit refusal = assertThrows(KillNode.Exit.class, () -> place(listed));
+        assertEquals(Cli.REFUSED, refusal.code);
+        assertTrue(
+                refusal.getMessage().matches(".*" + reason + ".*--kill-command 'docker kill .*"), refusal.getMessage());
+    }
+
+    @Test
+    void thePortDecidesAndAStaleProjectIsIgnored() {
+        add("course", "kafka1", State.RUNNING, 1);
+        add("course", "kafka2", State.DOWN, 2);
+        add("course", "ui", State.DOWN, 8080);
+        add("stale", "kafka2", State.DOWN, 2);
+
+        assertEquals(Map.of(2, "course-kafka1", 1, "course-kafka2"), place(broker(2, 1), broker(1, 2)));
+    }
+
+    @Test
+    void aForgottenBrokerIsFoundByItsVotersHost() {
+        add("course", "a", State.RUNNING, 1);
+        add("course", "b", State.DOWN, 2);
+        add("stale", "b", State.DOWN, 2);
+
+        Target voter = new Target(7, "", "b", 9093, "controller", State.UNKNOWN);
+        assertEquals(Map.of(1, "course-a", 7, "course-b"), place(broker(1, 1), voter));
+    }
+
+    @Test
+    void aStoppedClusterIsFoundOnlyIfNoOtherProjectCanBeMeant() {
+        add("old", "kafka01", State.DOWN, 1);
+        assertEquals(Map.of(1, "old-kafka01"), place());
+
+        add("course", "a", State.DOWN, 1);
+        add("course", "b", State.DOWN, 3);
+        assertRefused("several projects.*old-kafka01, course-a");
+
+        remembered.putAll(Map.of("course-a", broker(5, 1), "course-b", broker(6, 3)));
+        assertEquals(Map.of(5, "course-a", 6, "course-b"), place());
+
+        add("newer", "a", State.DOWN, 1);
+        assertRefused("several projects");
+
+        containers.removeIf(container -> !container.project().equals("old"));
+        assertRefused("aren't those of the latest fault");
+    }
+
+    @Test
+    void noStoppedBrokerIsLeftOutIfTheNamesHaveNoNumbers() {
+        add("course", "a", State.DOWN, 1);
+        add("course", "b", State.DOWN, 2);
+
+        assertEquals(Map.of(1, "course-a", 2, "course-b"), place());
+        assertEquals(Map.of(1, "course-b", 2, "course-a"), place(broker(1, 2)));
+    }
+
+    @Test
+    void aProxyForSeveralNodesIsRefused() {
+        add("course", "proxy", State.RUNNING, 1, 2);
+
+        assertRefused("ambiguous", broker(1, 1), broker(2, 2));
+    }
+
+    /** The address is reserved for documentation, and nothing is sent to it. */
+    @Test
+    void aRemoteAddressMatchesNoContainer() {
+        add("course", "a", State.RUNNING, 1);
+
+        assertRefused("No container", new Target(1, "", "203.0.113.1", 1, "broker", State.UNKNOWN));
+    }
+}

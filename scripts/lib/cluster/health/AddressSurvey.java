@@ -125,12 +125,15 @@ final class AddressSurvey {
             return view.map(seen -> new AddressView(Endpoint.address(client.node), seen, previous, latest));
         }
 
-        /** If another cluster has only taken an advertised port, that is a problem of the one broker. */
+        /** If a foreign node has only taken an advertised port, that is a problem of the one broker. */
         private boolean counts(NodeView seen) {
+            List<Node> owners = reference.nodes().stream()
+                    .filter(node -> Endpoint.address(node).equals(Endpoint.address(client.node)))
+                    .toList();
+            boolean isOwner = owners.isEmpty() || owners.stream().anyMatch(node -> seen.mayComeFrom(node.id()));
             boolean isBootstrap = client.node.id() < 0;
-            return !seen.isController()
-                    && (isBootstrap
-                            || (seen.clusterId().equals(reference.clusterId()) && seen.mayComeFrom(client.node.id())));
+            boolean isSameCluster = seen.clusterId().equals(reference.clusterId());
+            return !seen.isController() && isOwner && (isBootstrap || isSameCluster);
         }
 
         private Optional<QuorumSample> describeQuorum() throws NodeClient.Failure, InterruptedException {

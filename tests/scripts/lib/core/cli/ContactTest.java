@@ -46,14 +46,15 @@ class ContactTest {
                 "bootstrap.servers", "127.0.0.1:1", "client.dns.lookup", "resolve_canonical_bootstrap_servers_only"));
 
         assertEquals(
-                InetAddress.getByName("127.0.0.1").getCanonicalHostName(),
+                InetAddress.getLoopbackAddress().getCanonicalHostName(),
                 Contact.bootstrapNodes(aliased).get(0).host());
     }
 
     @Test
     void aPausedTlsListenerGetsNoPlaintext() throws Exception {
         int tlsHandshake = 0x16;
-        try (ServerSocketChannel paused = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ServerSocketChannel paused = ServerSocketChannel.open().bind(anyPort)) {
             Clients secured = clients.with(Map.of(
                     "bootstrap.servers", "127.0.0.1:" + paused.socket().getLocalPort(), "security.protocol", "SSL"));
             assertThrows(

@@ -62,6 +62,7 @@
 //SOURCES ../lib/crashtest/app/live/ServiceSetup.java
 //SOURCES ../lib/crashtest/app/live/SettingNames.java
 //SOURCES ../lib/crashtest/app/live/SinkCommand.java
+//SOURCES ../lib/crashtest/app/live/SuspensionWatch.java
 //SOURCES ../lib/crashtest/app/live/ThreadDumps.java
 //SOURCES ../lib/crashtest/app/live/TimeoutShortcut.java
 //SOURCES ../lib/crashtest/app/live/TopicRequests.java

@@ -28,6 +28,7 @@
 //SOURCES ../lib/crashtest/app/InputTopics.java
 //SOURCES ../lib/crashtest/app/Instance.java
 //SOURCES ../lib/crashtest/app/Instances.java
+//SOURCES ../lib/crashtest/app/KeyedSink.java
 //SOURCES ../lib/crashtest/app/RunPlan.java
 //SOURCES ../lib/crashtest/app/RunState.java
 //SOURCES ../lib/crashtest/app/RunningApp.java
@@ -60,6 +61,8 @@
 //SOURCES ../lib/crashtest/checks/IdCheck.java
 //SOURCES ../lib/crashtest/checks/IdCopies.java
 //SOURCES ../lib/crashtest/checks/Judgement.java
+//SOURCES ../lib/crashtest/checks/KeyedRows.java
+//SOURCES ../lib/crashtest/checks/KeyedTableCheck.java
 //SOURCES ../lib/crashtest/checks/LastOffsetCheck.java
 //SOURCES ../lib/crashtest/checks/LateOutput.java
 //SOURCES ../lib/crashtest/checks/MissingRecords.java
@@ -70,6 +73,7 @@
 //SOURCES ../lib/crashtest/checks/RepeatedRecords.java
 //SOURCES ../lib/crashtest/checks/RequestCheck.java
 //SOURCES ../lib/crashtest/checks/RestartCheck.java
+//SOURCES ../lib/crashtest/checks/Resumptions.java
 //SOURCES ../lib/crashtest/checks/RowStories.java
 //SOURCES ../lib/crashtest/checks/SinkOutput.java
 //SOURCES ../lib/crashtest/checks/StallCheck.java
@@ -146,6 +150,7 @@
 //SOURCES ../lib/crashtest/history/History.java
 //SOURCES ../lib/crashtest/history/HistoryFile.java
 //SOURCES ../lib/crashtest/history/InputTable.java
+//SOURCES ../lib/crashtest/history/NewestRecords.java
 //SOURCES ../lib/crashtest/history/Op.java
 //SOURCES ../lib/crashtest/history/OutputRoles.java
 //SOURCES ../lib/crashtest/history/Period.java

@@ -21,6 +21,8 @@ public final class AppDrain {
     /** This fills the usual buffers, and isn't a multiple of their sizes. */
     private static final int BUFFER_RECORDS = 1_009;
 
+    public final KeyedSink keyedSink;
+
     private final RunningApp app;
     private final AppWaits waits;
     private final AppTimeouts timeouts;
@@ -40,10 +42,12 @@ public final class AppDrain {
         outputDelay = app.state().plan.limits().outputDelay();
         progress = app.progress();
         output = progress.output;
+        keyedSink = new KeyedSink(app);
     }
 
     /** Waits until every instance works, and the application has committed a record that was fed after this call. */
     public void awaitCaughtUp() throws Exception {
+        keyedSink.inspect();
         try (Hook wait = app.state().awaited.begin("the application to catch up with its input")) {
             if (progress.hasRequests) {
                 awaitAcceptedRequest();
@@ -112,6 +116,8 @@ public final class AppDrain {
     /** Stops the input, and waits until all of it has been handled and its output has been recorded. */
     public void drain() throws Exception {
         app.feeder().pause();
+        int inspected = progress.fed();
+        keyedSink.inspect();
         try (Hook wait = app.state().awaited.begin("the application to write or commit its remaining records")) {
             awaitHandled();
         }
@@ -125,6 +131,9 @@ public final class AppDrain {
         if (!isAllInOutput()) {
             // Only IDs show that something is missing. For other comparisons, settle() waits longer.
             awaitLateOutput(output.tracksIds() ? outputDelay : QUIET_TIME);
+        }
+        if (progress.fed() > inspected) {
+            keyedSink.inspect();
         }
         drainedCount = progress.fed();
     }

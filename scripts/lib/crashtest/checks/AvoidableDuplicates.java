@@ -54,20 +54,21 @@ final class AvoidableDuplicates {
             }
         }
 
-        Optional<Warning> lastOffset = LastOffsetCheck.find(
-                history, repetitions.stream().map(Repetition::input).toList());
+        Optional<Warning> wrongPosition = LastOffsetCheck.find(
+                        history, repetitions.stream().map(Repetition::input).toList())
+                .or(() -> differences.flatMap(found -> Resumptions.find(history, found)));
         return repetitions.isEmpty()
-                ? lastOffset.stream().toList()
-                : new AvoidableDuplicates(history, repetitions).explain(lastOffset);
+                ? wrongPosition.stream().toList()
+                : new AvoidableDuplicates(history, repetitions).explain(wrongPosition);
     }
 
-    /** The first three mistakes also cause duplicates at a stop, which must not be blamed on a missing commit. */
-    private List<Warning> explain(Optional<Warning> lastOffset) {
+    /** The other mistakes also cause duplicates at a stop, which must not be blamed on a missing commit. */
+    private List<Warning> explain(Optional<Warning> wrongPosition) {
         List<Warning> warnings = new ArrayList<>();
         boolean startsClean = select((period, facts) -> period.number == 0 && isRepeatedForNoReason(facts))
                 .isEmpty();
         (startsClean ? findAfterRecovery() : findWithoutFault()).ifPresent(warnings::add);
-        lastOffset.or(this::findIgnoredCommits).ifPresent(warnings::add);
+        wrongPosition.ifPresent(warnings::add);
 
         if (warnings.isEmpty() && startsClean && records.hasCommits()) {
             findAtStop().ifPresent(warnings::add);
@@ -126,19 +127,6 @@ final class AvoidableDuplicates {
                 "was repeated",
                 "The application got the record only once. If several outputs for one record are intended, add"
                         + " --compare records.");
-    }
-
-    /** A fault on the cluster can make Kafka forget a commit. */
-    private Optional<Warning> findIgnoredCommits() {
-        List<Repetition> proved = select((period, facts) -> facts.redeliveredCommitted.get(period.number)
-                && period.faults().stream().noneMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER));
-        return warn(
-                Warning.Kind.IGNORES_COMMITS,
-                "The application repeated records that it had committed.",
-                proved,
-                "was repeated, although it had been committed before the fault",
-                "The application resumed before its group's committed offset. Check whether it seeks, changes"
-                        + " its group, or keeps an older position elsewhere.");
     }
 
     private List<Repetition> selectUncommitted(Handover handover) {

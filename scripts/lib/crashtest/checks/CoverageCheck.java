@@ -70,6 +70,13 @@ final class CoverageCheck implements HistoryCheck {
                 .collect(Collectors.groupingBy(Entry.Note::text, LinkedHashMap::new, Collectors.counting()))
                 .forEach((text, count) -> notes.add(count == 1 ? text : text + " This happened " + count + " times."));
 
+        long suspendedMs = history.all(Entry.Suspended.class).stream()
+                .mapToLong(Entry.Suspended::durationMs)
+                .sum();
+        if (suspendedMs > 0) {
+            notes.add("The test itself was suspended for " + Math.round(suspendedMs / 1e3)
+                    + " s. That may have caused a slow recovery, a restart or duplicates.");
+        }
         if (history.has(Entry.StartsAtLatest.class)) {
             notes.add("Warning: The application uses auto.offset.reset=latest. It skips the records that arrive before"
                 + " its first start, or during a restart with a new group, and the first records of a new partition."

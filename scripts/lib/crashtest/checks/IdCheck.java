@@ -197,7 +197,10 @@ final class IdCheck {
         int skipped = excused.getOrDefault(Excuse.SKIPPED, 0);
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);
-        findings.add(new Finding.Counts(differences, share + valid + " " + noun + " reached " + destination));
+        String subject = history.isKeyed()
+                ? "Every key held its newest record after " + expected + " " + noun
+                : share + valid + " " + noun + " reached " + destination;
+        findings.add(new Finding.Counts(differences, subject));
         findings.addAll(Excuse.account(fedRecords, arrived, differences.total(Differences.Kind.LOST), excused));
         findings.add(new Finding.Untested("The values of the output records. "
                 + (history.header.sink()

@@ -70,10 +70,16 @@ public final class IdCopies {
             }
         });
         TopicOutput.forEach(history, this::addRecord);
-        SinkOutput.forEach(
-                history,
-                (change, period) -> addChange(change, period, runningSink.counts),
-                (change, period) -> addChange(change, period, changesAfterStop));
+        if (history.isKeyed()) {
+            IntStream.range(0, size)
+                    .filter(new KeyedRows(history)::hasArrived)
+                    .forEach(index -> runningSink.counts[index] = 1);
+        } else {
+            SinkOutput.forEach(
+                    history,
+                    (change, period) -> addChange(change, period, runningSink.counts),
+                    (change, period) -> addChange(change, period, changesAfterStop));
+        }
     }
 
     private boolean isKnown(int index) {

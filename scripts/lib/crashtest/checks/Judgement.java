@@ -31,6 +31,7 @@ public final class Judgement {
         private List<HistoryCheck> withGeneralChecks() {
             List<HistoryCheck> all = new ArrayList<>(List.of(new EndingCheck()));
             all.addAll(preconditions);
+            all.add(KeyedTableCheck::check);
             all.addAll(List.of(new RequestCheck(), IdCheck::check, new ReferenceCheck(), OrderCheck::check));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
@@ -42,7 +43,8 @@ public final class Judgement {
     }
 
     /** Only these checks can notice a lost record. */
-    private static final List<HistoryCheck> COMPARISONS = List.of(IdCheck::check, new ReferenceCheck());
+    private static final List<HistoryCheck> COMPARISONS =
+            List.of(KeyedTableCheck::check, IdCheck::check, new ReferenceCheck());
 
     private static final HistoryCheck BLIND_SPOTS =
             new BlindSpots(changed -> new Judgement(changed, COMPARISONS).result() == Verdict.Result.PASS);
@@ -164,7 +166,7 @@ public final class Judgement {
                         .mapToLong(Finding.FurtherFaults::count)
                         .sum();
         String sentence = counts.subject() + " despite " + Quantity.of(faults, "fault");
-        if (history.header.compare() == Compare.FINAL_VALUES) {
+        if (history.header.compare() == Compare.FINAL_VALUES || (history.isKeyed() && !history.isMirrored())) {
             return sentence + ".";
         }
 

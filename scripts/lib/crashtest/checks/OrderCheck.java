@@ -54,9 +54,16 @@ public final class OrderCheck {
             }
         });
         history.last(Entry.SinkOrder.class)
+                .filter(order -> !history.isKeyed())
                 .ifPresent(order -> order.inputs()
                         .forEach(index -> add(Entry.Header.SINK, index, history.periodOfInput(index).number)));
         sequences.values().forEach(this::noteOldEnding);
+        if (history.isKeyed()) {
+            new KeyedRows(history)
+                    .wrong.values().stream()
+                            .filter(row -> row.problem() != KeyedRows.Problem.LOST)
+                            .forEach(row -> row.actual().ifPresent(misplaced.late::add));
+        }
     }
 
     public static Misplaced findMisplaced(History history) {
@@ -171,6 +178,9 @@ public final class OrderCheck {
                         new Finding.Doubt("The records of " + key + " are in several partitions, so they have no"
                                 + " order. Write the output with the input's key, or remove --keys.")));
 
+        if (history.isKeyed()) {
+            return;
+        }
         if (history.isComplete() && history.header.sink() && !history.has(Entry.SinkOrder.class)) {
             findings.add(
                     new Finding.Doubt("Each instance has its own sink, so the order of the records is unknown. Use one"
@@ -178,8 +188,11 @@ public final class OrderCheck {
         } else if (history.isComplete()
                 && history.header.compare() != Compare.FINAL_VALUES
                 && sequences.values().stream().noneMatch(sequence -> sequence.seen.cardinality() > 1)) {
-            findings.add(new Finding.Doubt(
-                    "The order couldn't be checked, because no key has two output records with an ID."));
+            findings.add(
+                    new Finding.Doubt("The order couldn't be checked, because no key has two output records with an ID."
+                            + (history.header.sink()
+                                    ? " If the sink keeps one row for each key, leave out --compare."
+                                    : "")));
         }
     }
 }

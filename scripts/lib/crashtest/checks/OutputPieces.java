@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
@@ -74,7 +75,10 @@ final class OutputPieces {
 
     /** Returns nothing for an entry that isn't output. */
     Optional<Piece> pieceOf(Entry entry) {
-        return exactPieceOf(entry).map(piece -> hasRedeliveries ? piece.place() : piece);
+        return exactPieceOf(entry)
+                .map(piece -> hasRedeliveries || (history.isKeyed() && entry instanceof Entry.SinkChange)
+                        ? piece.place()
+                        : piece);
     }
 
     private Optional<Piece> exactPieceOf(Entry entry) {
@@ -96,6 +100,15 @@ final class OutputPieces {
 
     /** Any further output for the same input record could hide a loss. */
     Optional<Piece> bestHidden(String output) {
+        if (history.isKeyed() && output.equals(Entry.Header.SINK)) {
+            // Later updates have long replaced this row, so only an inspection at that time can miss it.
+            int inputs = history.first(Entry.KeyedTable.class).orElseThrow().inputs();
+            return IntStream.range(0, inputs)
+                    .filter(input -> history.roles.contains(output, input) && history.inputs.isAcknowledged(input))
+                    .mapToObj(input -> new Piece(output, input, ""))
+                    .reduce((first, second) -> second);
+        }
+
         return copies.keySet().stream()
                 .filter(piece -> piece.output.equals(output))
                 .max(Comparator.comparing(piece -> piecesByInput.getOrDefault(piece.input, 0)));

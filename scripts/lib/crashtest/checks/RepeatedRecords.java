@@ -1,7 +1,6 @@
 package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -46,9 +45,6 @@ final class RepeatedRecords {
 
         private Optional<AppProcess> holder = Optional.empty();
 
-        /** The periods in which it was delivered again, although it had been committed before they began. */
-        final BitSet redeliveredCommitted = new BitSet();
-
         /** The copies in each output that appeared before any fault could affect the record. */
         private final Map<String, Integer> undisturbedCopies = new HashMap<>();
 
@@ -70,7 +66,6 @@ final class RepeatedRecords {
     private final Map<String, NavigableMap<Long, Facts>> byOffset = new HashMap<>();
     private final Map<Integer, AppProcess> processByInstance = new HashMap<>();
     private final Map<String, Long> sentCommits = new HashMap<>();
-    private Map<String, Long> committedBeforePeriod = Map.of();
 
     /** The stops at the end of the run have the number of the last period, but aren't part of its fault. */
     private boolean isBetweenPeriods;
@@ -107,7 +102,7 @@ final class RepeatedRecords {
     }
 
     boolean hasCommits() {
-        return !sentCommits.isEmpty();
+        return byOffset.keySet().stream().anyMatch(sentCommits::containsKey);
     }
 
     private AppProcess processOf(int instance) {
@@ -137,8 +132,7 @@ final class RepeatedRecords {
                     });
         } else if (entry instanceof Entry.Commit commit) {
             commit.offsets().forEach((partition, offset) -> sentCommits.merge(partition, offset, Math::max));
-        } else if (entry instanceof Entry.PeriodEnd end) {
-            committedBeforePeriod = end.committed();
+
         } else if (entry instanceof Entry.Write write) {
             for (Facts facts : factsOf(write.inputs())) {
                 facts.hasFailedWrite |= !write.state().isStored();
@@ -149,9 +143,7 @@ final class RepeatedRecords {
 
     private void addDelivery(Facts facts, String partition, long offset, int period) {
         facts.deliveries++;
-        if (facts.deliveries > 1 && offset < committedBeforePeriod.getOrDefault(partition, 0L)) {
-            facts.redeliveredCommitted.set(period);
-        } else if (facts.deliveries > 1 && offset >= sentCommits.getOrDefault(partition, 0L)) {
+        if (facts.deliveries > 1 && offset >= sentCommits.getOrDefault(partition, 0L)) {
             facts.uncommittedHolders
                     .computeIfAbsent(period, unused -> new ArrayList<>())
                     .add(facts.holder.orElseThrow());

@@ -102,6 +102,11 @@ public final class StallCheck implements HistoryCheck {
                 || !(history.hasHttpInput() || history.inputs.isAcknowledged(stall.input()))) {
             return Optional.of("");
         }
+        if (history.periods().stream()
+                .skip(Math.max(0, history.periods().size() - 1))
+                .anyMatch(period -> period.has(Entry.Suspended.class))) {
+            return Optional.of("However, the test itself was suspended during that fault, so repeat the run.");
+        }
         if (!stall.kafkaHealthy()) {
             return Optional.of("A fault was still active, or a partition had no leader.");
         }

@@ -13,6 +13,7 @@ public record Warning(Kind kind, String brief, long records, Explanation explana
         REPEATS_WITHOUT_FAULT,
         COMMITS_LAST_OFFSET,
         IGNORES_COMMITS,
+        NEVER_COMMITS_INPUT,
         NO_COMMIT_AT_STOP,
         NO_COMMIT_AT_REBALANCE
     }

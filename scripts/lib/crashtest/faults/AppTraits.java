@@ -40,6 +40,6 @@ public record AppTraits(
 
     /** Returns why a fault on the commits must be skipped. */
     public Optional<String> whyCommitsAreMissing() {
-        return commitsOffsets ? Optional.empty() : Optional.of("the application doesn't commit offsets");
+        return commitsOffsets ? Optional.empty() : Optional.of("the application commits no offsets for its input");
     }
 }

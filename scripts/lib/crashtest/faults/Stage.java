@@ -13,6 +13,7 @@ import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.InputTopics;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Instances;
+import scripts.lib.crashtest.app.KeyedSink;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
@@ -21,6 +22,7 @@ import scripts.lib.crashtest.app.Stalled;
 import scripts.lib.crashtest.app.Traffic;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.RunClock;
 import scripts.lib.crashtest.input.InputFeeder;
@@ -40,6 +42,7 @@ public final class Stage {
     public final InputTopics topics;
     public final InputPacing pacing;
     public final AppWaits waits;
+    public final KeyedSink keyedSink;
 
     private final RunningApp app;
     private final AppDrain drain;
@@ -51,6 +54,7 @@ public final class Stage {
         this.pacing = pacing;
         this.messages = messages;
         waits = new AppWaits(app);
+        keyedSink = drain.keyedSink;
 
         RunState state = app.state();
         plan = state.plan;
@@ -119,5 +123,12 @@ public final class Stage {
         for (Instance instance : victims) {
             instance.start();
         }
+    }
+
+    /** Records what a stopped instance has stored and committed, and starts it again. */
+    public void restartAfterStop(Instance instance) throws Exception {
+        pollOutput();
+        record(new Evidence.Restart(topics.currentOffsets()));
+        instance.start();
     }
 }

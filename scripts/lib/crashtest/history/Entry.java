@@ -66,6 +66,22 @@ public interface Entry {
     @Op("mirrored")
     record Mirrored() implements Entry {}
 
+    /** Without a fault, each of the last of this many records replaced the sink's row for its key. */
+    @Op("keyed-table")
+    record KeyedTable(int inputs) implements Entry {}
+
+    /**
+     * The application has caught up with this many records, so each key's row must now hold the newest of them.
+     *
+     * @param excused true if a fault may still have kept it from storing them
+     */
+    @Op("caught-up")
+    record CaughtUp(int inputs, boolean excused) implements Entry {}
+
+    /** The test itself didn't run for this long, as when the machine is suspended. */
+    @Op("suspended")
+    record Suspended(long durationMs) implements Entry {}
+
     /** For an HTTP request, these stand for a 2xx response, another response, and no response. */
     enum Outcome {
         ACKNOWLEDGED,

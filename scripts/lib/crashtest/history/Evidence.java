@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.history;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The entries that explain a verdict, but never change it. They follow the rules of {@link Entry}. */
@@ -32,6 +33,10 @@ public final class Evidence {
     /** The record of a cell is fed. Its calls are recorded until the table ends. */
     @Op("focus")
     public record Focus(int input) implements Entry {}
+
+    /** An instance has stopped, and is about to be started again. The coordinator has these offsets. */
+    @Op("restart")
+    public record Restart(Map<String, Long> committed) implements Entry {}
 
     /** A cell is about to send SIGTERM to an instance. */
     @Op("sigterm")

@@ -32,6 +32,7 @@ public final class History {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Period> periods = new ArrayList<>();
     private final boolean hasHttpInput;
+    private final boolean isKeyed;
     private int drainedInputs;
 
     /** Throws IllegalArgumentException unless the entries start with a header of a known format. */
@@ -43,6 +44,7 @@ public final class History {
         this.source = source;
         this.references = references;
         source.replay(this::keep);
+        isKeyed = has(Entry.KeyedTable.class);
 
         hasHttpInput =
                 all(Entry.Feed.class).stream().anyMatch(feed -> feed.topics().isEmpty());
@@ -150,6 +152,11 @@ public final class History {
 
     public boolean isMirrored() {
         return has(Entry.Mirrored.class);
+    }
+
+    /** Returns true if the sink keeps only the newest record of each key. */
+    public boolean isKeyed() {
+        return isKeyed;
     }
 
     public boolean isComplete() {

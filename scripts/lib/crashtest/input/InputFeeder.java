@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.RunClock;
@@ -40,6 +41,8 @@ public final class InputFeeder {
     private Pace pace = Pace.PAUSED;
 
     private volatile boolean isSuspended;
+    private volatile boolean isAtGate;
+    private IntSupplier gate = () -> Integer.MAX_VALUE;
     private long tickedAtNanos;
 
     /** The fraction of a record that is still due. */
@@ -68,6 +71,8 @@ public final class InputFeeder {
         double elapsedSeconds =
                 Math.min(MAX_BURST_SECONDS, clock.since(tickedAtNanos).toNanos() / 1e9);
         tickedAtNanos = clock.nanoTime();
+        int allowed = gate.getAsInt();
+        isAtGate = count() >= allowed && willFeedMore();
         if (isSuspended || channel.isBusy()) {
             credit = 0;
             return;
@@ -80,7 +85,8 @@ public final class InputFeeder {
         }
 
         double due = credit + elapsedSeconds * rate;
-        feedUpTo(Math.min(count() + (int) due, isWithinBudget ? Math.min(pace.budget, pace.limit) : pace.limit));
+        int end = Math.min(count() + (int) due, isWithinBudget ? Math.min(pace.budget, pace.limit) : pace.limit);
+        feedUpTo(Math.min(end, allowed));
         credit = due % 1;
     }
 
@@ -98,6 +104,16 @@ public final class InputFeeder {
 
     public synchronized void setPace(Pace newPace) {
         pace = newPace;
+    }
+
+    /** Keeps the paced input from growing beyond the supplied number of records. Bursts aren't limited. */
+    public synchronized void limitBy(IntSupplier allowedRecords) {
+        gate = allowedRecords;
+    }
+
+    /** Returns true while only that limit holds the input back. */
+    public boolean isAtGate() {
+        return isAtGate;
     }
 
     /** Interrupts or continues the input, without changing its pace. */

@@ -102,7 +102,7 @@ public final class InputOptions {
             names = "--keys",
             paramLabel = "N",
             description = "Spread the input over this many keys, find the ID in the output's value, and check the order"
-                    + " of the output within each key.")
+                    + " of the output within each key. A sink with one row for each key must hold the newest records.")
     Integer keys;
 
     /** Says how the files were read, once {@link #toPlan} has returned. */

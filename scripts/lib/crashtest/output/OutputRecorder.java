@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -50,6 +51,13 @@ public final class OutputRecorder {
 
     private final Set<String> notes = new HashSet<>();
     private boolean isMirrored;
+
+    /** For a keyed table, these records have been in the sink, or a later record of their key has. */
+    private final BitSet reachedKeyedTable = new BitSet();
+
+    private boolean isKeyed;
+    private long addedSinkLines;
+
     private final List<AppRecord> unmatched = new ArrayList<>();
     private long topicRecords;
     private long sinkRecords;
@@ -229,9 +237,52 @@ public final class OutputRecorder {
         sinkLines.forEach((line, copies) -> addChange(line, Math.min(0, current.getOrDefault(line, 0) - copies)));
         current.forEach((line, copies) -> addChange(line, Math.max(0, copies - sinkLines.getOrDefault(line, 0))));
         sinkLines = current;
+        followKeys();
 
         int[] printed = order.build().filter(index -> index != Entry.NO_INPUT).toArray();
         sinkOrder = isAfterStop && printed.length < sinkOrder.length ? sinkOrder : printed;
+    }
+
+    /** From now on, a record counts as stored once the sink has held it, or a later record of its key. */
+    public synchronized void useKeyedTable(int inputs) {
+        isKeyed = true;
+        followKeys();
+        history.accept(new Entry.KeyedTable(inputs));
+    }
+
+    public synchronized boolean isKeyed() {
+        return isKeyed;
+    }
+
+    private void followKeys() {
+        if (isKeyed) {
+            int keys = rules.header.keys().orElseThrow();
+            sinkRows().stream().forEach(row -> {
+                for (int index = row; index >= 0 && !reachedKeyedTable.get(index); index -= keys) {
+                    reachedKeyedTable.set(index);
+                }
+            });
+        }
+    }
+
+    /** Returns the valid input records in the latest result of the output command. */
+    public synchronized BitSet sinkRows() {
+        BitSet rows = new BitSet();
+        inSink.stream().filter(index -> !input.isAltered(index)).forEach(rows::set);
+        return rows;
+    }
+
+    private boolean hasReachedSink(int inputIndex) {
+        return inSink.get(inputIndex) || reachedKeyedTable.get(inputIndex);
+    }
+
+    /** No result of the output command can come between the test and the entry. */
+    public synchronized boolean recordIf(BooleanSupplier condition, Entry entry) {
+        boolean holds = condition.getAsBoolean();
+        if (holds) {
+            history.accept(entry);
+        }
+        return holds;
     }
 
     public synchronized void recordSinkOrder() {
@@ -260,6 +311,7 @@ public final class OutputRecorder {
             Entry entry = new Entry.SinkChange(change, line.input(), line.key(), line.text());
             history.accept(entry);
             roles.add(entry);
+            addedSinkLines += Math.max(0, change);
         }
     }
 
@@ -271,7 +323,7 @@ public final class OutputRecorder {
     /** Returns true if any output contains the input record. A mirrored record may still be missing from another. */
     public synchronized boolean isTouchedBy(int inputIndex) {
         return tracksIds()
-                && (inSink.get(inputIndex)
+                && (hasReachedSink(inputIndex)
                         || roles.isInTopic(inputIndex, OutputRoles.Role.DESTINATION)
                         || isDeadLettered(inputIndex));
     }
@@ -282,7 +334,7 @@ public final class OutputRecorder {
     }
 
     public synchronized boolean isInSinkAndTopic(int inputIndex) {
-        return inSink.get(inputIndex) && roles.isInTopic(inputIndex, OutputRoles.Role.DESTINATION);
+        return hasReachedSink(inputIndex) && roles.isInTopic(inputIndex, OutputRoles.Role.DESTINATION);
     }
 
     public synchronized boolean isDeadLettered(int inputIndex) {
@@ -300,9 +352,12 @@ public final class OutputRecorder {
         return contains(inputIndex) || input.isAltered(inputIndex);
     }
 
-    /** Returns the number of output records. If IDs are compared, it counts only the records with a known ID. */
+    /**
+     * Returns the number of output records. If IDs are compared, it counts only the records with a known ID. In a keyed
+     * table, each update counts.
+     */
     public synchronized long size() {
-        return topicRecords + sinkRecords;
+        return topicRecords + (isKeyed ? addedSinkLines : sinkRecords);
     }
 
     /** Returns the first output records that carry no known ID. */

@@ -89,11 +89,13 @@ final class Baseline {
         long halfwayNanos = stage.clock.nanoTime();
         stage.waits.within(ExperimentCluster.PATIENCE, () -> stage.feeder.count() >= end);
         Duration feeding = Duration.between(start, stage.clock.now());
-
+        stage.keyedSink.recognize();
         stage.drain();
         Duration processing =
                 Duration.between(start, stage.progress.lastOutputAt().orElseGet(stage.clock::now));
-        stage.pacing.onBaselineDrained(end - first, feeding, processing);
+
+        // The input of a keyed table waits for the application anyway.
+        stage.pacing.onBaselineDrained(end - first, feeding, output.isKeyed() ? feeding : processing);
         writesToKafka = !plan.header().sink() || stage.traffic.hasWrittenSince(halfwayNanos);
         return processing;
     }
@@ -147,6 +149,11 @@ final class Baseline {
     }
 
     private String suggest() {
+        if (stage.keyedSink.isPossible()) {
+            return "The sink has at most one row for each key, but not every record replaced its key's row. A table"
+                    + " can be checked by key only if each record does.";
+        }
+
         SortedSet<String> others = stage.traffic.writtenTopics();
         others.removeAll(plan.header().outputs());
         others.removeIf(topic -> topic.matches(".*-(changelog|repartition)") || output.isRead(topic));

@@ -335,6 +335,10 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private void finishPeriod() throws Exception {
         awaitCaughtUp(null);
         drain.drain();
+        if (app.progress().output.isKeyed()) {
+            drain.keyedSink.feedBurst();
+            drain.drain();
+        }
         if (!isLastingFaultActive()) {
             new RecoveryProbe(stage).runIfRepeatedSince(Math.max(0, app.feeder().count() - RecoveryProbe.RECORDS));
         }

@@ -11,7 +11,7 @@ import java.util.Set;
 public record Conclusion(String text, Set<Mechanism> mechanisms) {
     public static final Conclusion NONE = new Conclusion("", Set.of());
 
-    Conclusion(String text, Mechanism... mechanisms) {
+    public Conclusion(String text, Mechanism... mechanisms) {
         this(text.strip(), Set.of(mechanisms));
     }
 }

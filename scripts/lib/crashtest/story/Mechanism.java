@@ -23,6 +23,8 @@ public enum Mechanism {
     UNCOMMITTED_TRANSACTION,
     LOST_BY_KAFKA,
     REMOVED_FROM_SINK,
+    /** An older record replaced the newest one of its key. */
+    OVERWRITTEN,
     TOMBSTONE,
     DROPPED_BATCH,
     REPEATED_WORK,

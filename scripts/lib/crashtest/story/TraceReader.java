@@ -139,7 +139,8 @@ public final class TraceReader {
         } else if (entry instanceof Entry.Output record && record.input() == input && !record.reread()) {
             events.add(new Arrival(record.topic(), record.value().isEmpty()));
         } else if (entry instanceof Entry.SinkChange line && line.input() == input) {
-            addSinkChange(line.change());
+            // In a keyed table, every record is replaced sooner or later.
+            addSinkChange(history.isKeyed() ? Math.max(0, line.change()) : line.change());
         }
     }
 

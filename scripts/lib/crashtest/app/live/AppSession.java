@@ -206,6 +206,10 @@ public final class AppSession {
         tasks.run(diagnosis.get()::watch);
         tasks.run(app.feeder()::run);
         tasks.run(this::followProgress);
+        tasks.run(new SuspensionWatch(RunClock.SYSTEM, history::accept)::run);
+        if (sink.isPresent() && setup.header().keys().isPresent()) {
+            tasks.run(() -> sink.get().readWhile(app.feeder()::isAtGate, instances::all));
+        }
         setup.run().limits().maxStall().ifPresent(limit -> tasks.run(() -> watchForStall(new StallWatch(app, limit))));
         if (!setup.outputTopics().isEmpty()) {
             tasks.run(outputTopics::run);

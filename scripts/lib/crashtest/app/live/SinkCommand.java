@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
@@ -31,6 +33,8 @@ final class SinkCommand {
     private static final int ATTEMPTS = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final Duration WATCH_INTERVAL = Duration.ofMillis(1);
+
+    private static final Duration REPEAT_INTERVAL = Duration.ofMillis(200);
 
     private final AppSetup setup;
     private final String line;
@@ -63,6 +67,17 @@ final class SinkCommand {
         }
         if (problem.isPresent()) {
             throw new Cli.Exit(Cli.INCOMPLETE, "The output command " + problem.get());
+        }
+    }
+
+    /** Reads the sink again and again whenever the condition holds. Runs until it is interrupted. */
+    Void readWhile(BooleanSupplier isAwaited, Supplier<List<AppInstance>> instances)
+            throws IOException, InterruptedException {
+        while (true) {
+            Thread.sleep(REPEAT_INTERVAL.toMillis());
+            if (isAwaited.getAsBoolean()) {
+                tryRead(instances.get());
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
 
@@ -19,10 +20,13 @@ final class HungCallCheck {
                 String text = "The application left records unfinished for "
                         + Duration.ofMillis(blocked.waitedMs()).toSeconds() + " s after one call (" + blocked.call()
                         + ") got no response.";
-                findings.add(
-                        blocked.exceedsMaxStall()
-                                ? new Finding.Failure(text, Set.of(period.number))
-                                : new Finding.Caveat(text));
+                if (!blocked.exceedsMaxStall()) {
+                    findings.add(new Finding.Caveat(text));
+                } else if (period.has(Entry.Suspended.class)) {
+                    findings.add(new Finding.Doubt("The machine was suspended while a call hung."));
+                } else {
+                    findings.add(new Finding.Failure(text, Set.of(period.number)));
+                }
                 findings.add(new Finding.Note("Check that the call (" + blocked.call() + ") has a timeout and is"
                         + " retried. crash-test reset its connection in the end. --max-stall sets the wait that fails"
                         + " a run."));

@@ -82,7 +82,7 @@ final class Downtime {
 
         change.run();
         for (Instance instance : stage.instances.wanted()) {
-            instance.start();
+            stage.restartAfterStop(instance);
         }
     }
 }

@@ -98,8 +98,12 @@ abstract class HeldCall extends Trial {
 
         private volatile boolean isCrashed;
 
-        Overtaken(Stage stage, SingleRecords records) {
+        /** In a keyed table, the key's next record shows a reordering, but hides a loss. */
+        private final boolean updatesSameKey;
+
+        Overtaken(Stage stage, SingleRecords records, boolean updatesSameKey) {
             super(stage, records);
+            this.updatesSameKey = updatesSameKey;
         }
 
         @Override
@@ -109,7 +113,7 @@ abstract class HeldCall extends Trial {
 
             // A later record's commit may pass the held call. An outbox is committed early on purpose, which CRASH
             // tests.
-            boolean isSuspect = !wasCommitted && !hit.isPollers() && !stage.progress.hasRequests;
+            boolean isSuspect = !wasCommitted && !hit.isPollers() && !stage.progress.hasRequests && !updatesSameKey;
             if (isSuspect && gap.isEmpty()) {
                 records.awaitEarlyCommit(hit.input());
             }
@@ -147,6 +151,12 @@ abstract class HeldCall extends Trial {
         /** Only a record in the same partition can lead to a commit that covers the held one. */
         private BooleanSupplier feedLaterRecords(int held) {
             InputProgress progress = stage.progress;
+            if (progress.output.isKeyed()) {
+                int keys = stage.plan.header().keys().orElseThrow();
+                BooleanSupplier hasOthers = records.feed(keys - 1);
+                return updatesSameKey ? records.feed(1) : hasOthers;
+            }
+
             int usual = progress.hasRequests || !records.hasSpare(FURTHER_RECORDS) ? 1 : FURTHER_RECORDS;
             BooleanSupplier hasOutput =
                     records.feed(Math.max(usual, records.distanceToSameKey(held).orElse(0)));

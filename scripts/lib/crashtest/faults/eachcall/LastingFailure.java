@@ -61,7 +61,7 @@ abstract class LastingFailure extends Trial {
 
             release();
             hit.caller().shortenTimeouts(true);
-            hit.caller().start();
+            stage.restartAfterStop(hit.caller());
             return Optional.empty();
         }
     }

@@ -97,8 +97,12 @@ final class SingleFailures {
     static final class TemporaryError extends Trial {
         private volatile boolean isImpossible;
 
-        TemporaryError(Stage stage, SingleRecords records) {
+        /** A retry must not overwrite the next record of its key. */
+        private final boolean updatesSameKey;
+
+        TemporaryError(Stage stage, SingleRecords records, boolean updatesSameKey) {
             super(stage, records);
+            this.updatesSameKey = updatesSameKey;
         }
 
         @Override
@@ -112,6 +116,10 @@ final class SingleFailures {
         /** The proxy has decided by the time that the application is done with the record. */
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
+            if (updatesSameKey) {
+                records.feed(stage.plan.header().keys().orElseThrow());
+                stage.waits.watchFor(stage.plan.limits().outputDelay());
+            }
             stage.waits.within(records.handlingTime(), () -> records.isCommitted(hit.input()));
             stage.waits.watchFor(SingleRecords.QUIET_TIME);
             return isImpossible ? Optional.of(Gap.NO_ERROR) : Optional.empty();

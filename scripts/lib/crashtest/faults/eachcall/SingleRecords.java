@@ -13,6 +13,7 @@ import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.NewestRecords;
 import scripts.lib.crashtest.input.InputRecords;
 
 /** Feeds records one at a time, and waits until the application is done with them. */
@@ -25,7 +26,6 @@ final class SingleRecords {
     private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
     private static final Duration MIN_COMMIT_WAIT = Duration.ofSeconds(3);
     private static final Duration COMMIT_MARGIN = Duration.ofMillis(350);
-    private static final int MAX_KEY_DISTANCE = 256;
 
     final Background background = new Background();
 
@@ -86,7 +86,7 @@ final class SingleRecords {
     /** Returns how many records follow this one, up to and including the next one with its key. */
     OptionalInt distanceToSameKey(int index) {
         byte[] key = records.get(index).key();
-        return IntStream.rangeClosed(1, MAX_KEY_DISTANCE)
+        return IntStream.rangeClosed(1, NewestRecords.MAX_KEY_DISTANCE)
                 .takeWhile(distance -> key != null && hasSpare(distance))
                 .filter(distance ->
                         Arrays.equals(key, records.get(index + distance).key()))

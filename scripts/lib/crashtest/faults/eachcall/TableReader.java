@@ -111,10 +111,13 @@ final class TableReader {
                         .toList());
     }
 
+    /** A keyed table has two records in some cells, of which the more telling one is shown. */
     private CallTable.Cell cell(int number, CallFault fault) {
         Optional<TestedCell> tested = cells.keySet().stream()
                 .filter(cell -> cell.number() == number && cell.fault() == fault)
-                .findFirst();
+                .min(Comparator.comparing((TestedCell cell) ->
+                                !traced.containsKey(cell) || !traced.get(cell).fails())
+                        .thenComparing(cell -> cell.gap().isPresent()));
         Gap gap = tested.flatMap(TestedCell::gap).flatMap(Gap::named).orElse(Gap.ENDED_EARLY);
         return tested.map(traced::get)
                 .map(TracedCell::toCell)

@@ -221,16 +221,27 @@ final class TableRun {
         int input = 0;
         for (int attempt = 0; attempt < ATTEMPTS && records.hasSpare(1); attempt++) {
             input = stage.progress.fed();
-            if (tryHit(fault, point)) {
+            if (tryHit(fault, point, false)) {
                 hasHit = true;
                 showFailure(point, input);
                 probeRecovery(fault, input);
+                repeatWithSameKey(fault, point);
                 return;
             }
         }
 
         unreached.add(point);
         record(fault, point, Optional.of(input), Optional.of(Gap.NOT_REACHED));
+    }
+
+    /** In a keyed table, a cell first looks for a loss. Then it lets the next record of the key pass a late write. */
+    private void repeatWithSameKey(CallFault fault, Point point) throws Exception {
+        boolean delaysWrite = (fault == CallFault.ERROR || fault == CallFault.OVERTAKEN)
+                && !point.genericName().goesToKafka();
+        int input = stage.progress.fed();
+        if (stage.progress.output.isKeyed() && delaysWrite && tryHit(fault, point, true)) {
+            showFailure(point, input);
+        }
     }
 
     /** A new process has no damage from the fault, and it would also hide the damage from an earlier cell. */
@@ -258,9 +269,9 @@ final class TableRun {
     }
 
     /** Returns false if the application didn't make the call for this record. */
-    private boolean tryHit(CallFault fault, Point point) throws Exception {
+    private boolean tryHit(CallFault fault, Point point, boolean updatesSameKey) throws Exception {
         int input = stage.progress.fed();
-        Trial trial = newTrial(fault);
+        Trial trial = newTrial(fault, updatesSameKey);
         Trap trap = new Trap(records.nextSequence(), point, trial, stage.clock);
 
         recorder.beginCell(trap);
@@ -305,21 +316,24 @@ final class TableRun {
         Optional<Gap> gap = Optional.of(Gap.ENDED_EARLY);
         try {
             gap = trial.follow(hit);
-            gap.filter(reason -> fault == CallFault.OVERTAKEN).ifPresent(reason -> neverOvertaken.put(point, reason));
+
+            // The two records of a keyed table's cell can have different results.
+            gap.filter(reason -> fault == CallFault.OVERTAKEN && !stage.progress.output.isKeyed())
+                    .ifPresent(reason -> neverOvertaken.put(point, reason));
         } finally {
             record(fault, point, Optional.of(hit.input()), gap);
         }
     }
 
-    private Trial newTrial(CallFault fault) {
+    private Trial newTrial(CallFault fault, boolean updatesSameKey) {
         return switch (fault) {
             case CRASH -> new SingleFailures.Crash(stage, records);
-            case ERROR -> new SingleFailures.TemporaryError(stage, records);
+            case ERROR -> new SingleFailures.TemporaryError(stage, records, updatesSameKey);
             case LOST_RESPONSE -> new SingleFailures.LostResponse(stage, records);
             case STOP -> new LastingFailure.Stop(stage, records);
             case REBALANCE -> new LastingFailure.Rebalance(stage, records);
             case PAUSE -> new HeldCall.Pause(stage, records);
-            case OVERTAKEN -> new HeldCall.Overtaken(stage, records);
+            case OVERTAKEN -> new HeldCall.Overtaken(stage, records, updatesSameKey);
         };
     }
 

@@ -168,6 +168,7 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
      * start.
      */
     private boolean awaitRecovery() throws Exception {
+        stage.keyedSink.inspect();
         int fed = stage.feeder.count();
         Duration patience = stage.timeouts.patience();
         if (!stage.waits.within(patience, () -> !stage.instances.isAnyStarting())) {
@@ -191,7 +192,7 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
     private void stopAndRestart(Instance instance) throws Exception {
         noteIfKilled(instance, instance.stop());
         instance.shortenTimeouts(true);
-        instance.start();
+        stage.restartAfterStop(instance);
     }
 
     private void noteIfKilled(Instance instance, boolean hasExited) {

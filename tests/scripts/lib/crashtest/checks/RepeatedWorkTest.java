@@ -13,12 +13,12 @@ class RepeatedWorkTest {
         feed 3; recovered b c; deliver b c d; out b b c c d d | REPEATS_AFTER_RECOVERY 2: *ID b *to 1 other record.*
         feed 2; recovered b c; deliver b c; out b b c |
         feed 2; recovered b c; deliver b c; out b c; evicted; out b c |
-        feed 1; deliver a b; out a b | IGNORES_COMMITS 1: *ID a *before the fault. The application resumed *
+        feed 1; deliver a b; out a b | IGNORES_COMMITS 1: *ID a was read again*whether the application seeks*
         feed 1 add-app; deliver b; out b; write out b UNACKNOWLEDGED; deliver b; out b |
         feed 1 add-app; deliver b; out b; write out b ACKNOWLEDGED; deliver b; out b | NO_COMMIT_AT_REBALANCE 1: *
         feed 1 add-app; deliver b; out b; evicted; deliver b; out b |
         feed 1 pause-app; started 2; deliver b; out b; deliver b; out b |
-        feed 1; out b; commit 2 / feed 0; deliver b; out b |
+        feed 1; out b; commit 2 / feed 0; deliver b; out b | IGNORES_COMMITS 1: *ID b was read again*
         """)
     void aWarningCountsOnlyTheProvedRecords(String script, String expected) {
         assertFindings(

@@ -122,6 +122,11 @@ public final class RunScript {
             case "insert" -> new Entry.SinkChange(1, index(rest), Optional.empty(), rest);
             case "delete" -> new Entry.SinkChange(-1, index(rest), Optional.empty(), rest);
             case "evicted" -> new Entry.Eviction(1, 5_000);
+            case "keyed" -> new Entry.KeyedTable(inputs);
+            case "look" -> new Entry.CaughtUp(inputs, rest.equals("excused"));
+            case "suspended" -> new Entry.Suspended(60_000);
+            case "restart" -> new Evidence.Restart(Map.of("in-0", Long.valueOf(rest)));
+            case "commit-in" -> new Entry.Commit(1, "g", Map.of(rest, 1L), Instant.EPOCH);
             case "mirrored" -> new Entry.Mirrored();
             case "overdue" -> new Entry.CommitOverdue();
             case "inputs" -> new Entry.Feed(List.of(words), 6_000);

@@ -3,6 +3,7 @@ package scripts.lib.crashtest.checks;
 import static scripts.lib.crashtest.checks.FindingAssertions.assertFindings;
 import static scripts.lib.crashtest.checks.RunScript.history;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.crashtest.history.History;
@@ -65,5 +66,16 @@ class StallVerdictsTest {
 
         assertFindings(
                 expected, new StallCheck().check(history("out", script)), Finding.Failure.class, Finding.Doubt.class);
+    }
+
+    @Test
+    void aSuspensionOfTheTestExcusesOnlyAStallInItsOwnPeriod() {
+        String stall = "feed 1; stall TOO_LONG b; ";
+
+        FindingAssertions.assertLastLine(
+                "INCOMPLETE*the test itself was suspended*",
+                RunScript.judge("out", "feed 1; out a / " + stall + "suspended; abort"));
+        FindingAssertions.assertLastLine(
+                "FAIL*", RunScript.judge("out", "feed 1; suspended; out a / " + stall + "abort"));
     }
 }

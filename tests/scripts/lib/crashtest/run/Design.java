@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.app.InputThrottle;
@@ -103,6 +104,9 @@ final class Design {
     boolean retriesInHandler;
 
     boolean exitsAfterErrors;
+    /** If this is present, the sink has one row for each key, and chooses between its record and a written one. */
+    Optional<BinaryOperator<Integer>> upsert = Optional.empty();
+
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;

@@ -179,7 +179,7 @@ class GeneratedServicesTest {
                     record.isRepeatedForLackOfCommit && record.wasLeftAtStop && !style.commitsAtStop();
                 case NO_COMMIT_AT_REBALANCE ->
                     record.isRepeatedForLackOfCommit && record.wasLeftAtRevoke && !style.commitsAtRevoke();
-                case REPEATS_WITHOUT_FAULT, IGNORES_COMMITS -> false;
+                case REPEATS_WITHOUT_FAULT, IGNORES_COMMITS, NEVER_COMMITS_INPUT -> false;
             };
         }
 

@@ -63,6 +63,11 @@ final class SimulatedApp implements RunningApp {
 
         clock.onEachTick(input.feeder()::tick);
         clock.onEachTick(group::tick);
+        clock.onEachTick(() -> {
+            if (input.feeder().isAtGate()) {
+                pollOutput();
+            }
+        });
         clock.onEachTick(() -> input.progress().update(clock.nowMs()));
     }
 

@@ -15,11 +15,13 @@ import scripts.lib.crashtest.history.RunClock;
 final class SimulatedClock implements RunClock {
     private static final long TICK_MS = 25;
 
-    private record Task(long dueMs, Runnable action) {}
+    private record Task(long dueMs, long number, Runnable action) {}
 
     private final List<Runnable> onEachTick = new ArrayList<>();
-    private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::dueMs));
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::dueMs).thenComparingLong(Task::number));
     private long nowMs;
+    private long scheduled;
 
     void onEachTick(Runnable action) {
         onEachTick.add(action);
@@ -53,6 +55,6 @@ final class SimulatedClock implements RunClock {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        tasks.add(new Task(nowMs + Math.max(1, delay.toMillis()), task));
+        tasks.add(new Task(nowMs + Math.max(1, delay.toMillis()), scheduled++, task));
     }
 }

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.reported.RecordId;
@@ -24,6 +26,7 @@ final class SimulatedOutput {
     record Stored(TopicPartition partition, long offset, int input, int period, AppRecord record) {}
 
     final List<Stored> stored = new ArrayList<>();
+    final Map<Integer, Integer> rowsByKey = new TreeMap<>();
     final OutputRecorder recorder;
     int period = -1;
 
@@ -50,6 +53,8 @@ final class SimulatedOutput {
         stored.add(record);
         if (!isInSink(record)) {
             recorder.add(record.partition, record.offset, record.record);
+        } else {
+            design.upsert.ifPresent(choice -> rowsByKey.merge(input % design.keys.orElseThrow(), input, choice));
         }
     }
 
@@ -58,7 +63,9 @@ final class SimulatedOutput {
     }
 
     void readSink(boolean isAfterStop) {
-        if (design.isSink) {
+        if (design.upsert.isPresent()) {
+            recorder.replaceSink(rowsByKey.values().stream().map(records::id).iterator(), isAfterStop);
+        } else if (design.isSink) {
             List<Stored> rows = isAfterStop && design.sinkNeedsApp ? List.of() : stored;
             recorder.replaceSink(
                     rows.stream()

@@ -1,0 +1,168 @@
+package scripts.lib.crashtest.checks;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.NewestRecords;
+import scripts.lib.crashtest.history.OutputRoles;
+
+/** Replays a keyed table, and finds the rows that were wrong when the application had caught up. */
+final class KeyedRows {
+    enum Problem {
+        /** The row hasn't changed since before the newest record was fed. */
+        LOST,
+        /** An older record was written after the newest one had appeared. */
+        OVERWRITTEN,
+        /** An older record appeared after the newest one was fed, which may have been stored between two reads. */
+        LOST_OR_OVERWRITTEN,
+        DELETED
+    }
+
+    /**
+     * @param newest the record that should be there
+     * @param actual the record that is there instead
+     */
+    record WrongRow(int period, int newest, OptionalInt actual, Problem problem) {}
+
+    /** The first inspection that found each record missing. */
+    final Map<Integer, WrongRow> wrong = new TreeMap<>();
+
+    /** The periods that ended without a valid inspection of their last records. */
+    final Set<Integer> uninspected = new TreeSet<>();
+
+    boolean hasSeveralRowsOfOneKey;
+
+    private final History history;
+    private final NewestRecords rule;
+    private final Map<Integer, Integer> copies = new HashMap<>();
+    private final Map<Integer, Integer> fedWhenWritten = new HashMap<>();
+    private final Map<Integer, Integer> newestSeenByKey = new HashMap<>();
+
+    /** These records were missing at a time that proves nothing, by the period. They may still arrive. */
+    private final Map<Integer, Integer> doubtful = new HashMap<>();
+
+    private boolean wasSuspended;
+    private int fed;
+    private int inspected;
+
+    KeyedRows(History history) {
+        this.history = history;
+        BitSet truncated = history.inputs.truncated();
+        rule = new NewestRecords(
+                history.header.keys().orElseThrow(),
+                history.exemptions::isUnchecked,
+                index -> !history.inputs.isAcknowledged(index)
+                        || truncated.get(index)
+                        || history.exemptions.mayBeLost(index)
+                        || history.roles.isInTopic(index, OutputRoles.Role.DEAD_LETTERS));
+        history.replay(this::add);
+        uninspected.addAll(doubtful.values());
+    }
+
+    /** Returns true if the table has held the record, or if a later one has made it obsolete before any inspection. */
+    boolean hasArrived(int index) {
+        if (wrong.containsKey(index)) {
+            return wrong.get(index).problem != Problem.LOST;
+        }
+        boolean isDue = !rule.isOptional().test(index) && !rule.isBad().test(index);
+        return fedWhenWritten.containsKey(index)
+                || (isDue && (index < inspected || index < newestSeenByKey.getOrDefault(keyOf(index), 0)));
+    }
+
+    private void add(Entry entry, int period) {
+        if (entry instanceof Entry.Input input) {
+            fed = Math.max(fed, input.index() + 1);
+        } else if (entry instanceof Entry.SinkChange line && line.input() != Entry.NO_INPUT) {
+            change(line.input(), line.change());
+        } else if (entry instanceof Entry.CaughtUp caughtUp) {
+            inspect(caughtUp.inputs(), period, caughtUp.excused() || wasSuspended);
+            wasSuspended = false;
+        } else if (entry instanceof Entry.Suspended) {
+            wasSuspended = true;
+        } else if (entry instanceof Entry.Stall) {
+            // The application hadn't skipped these records, but was stuck before them.
+            wrong.values().removeIf(row -> row.period == period && row.newest >= inspected - rule.keys());
+            doubtful.clear();
+            inspected = Math.min(inspected, history.drainedInputs());
+        } else if (entry instanceof Entry.PeriodEnd end && inspected < end.inputs()) {
+            uninspected.add(period);
+            inspected = end.inputs();
+        } else if (entry instanceof Entry.End && history.isComplete() && hasStoppedAtRest()) {
+            inspect(inspected, period, !doubtful.isEmpty());
+        }
+    }
+
+    /** The last SIGTERM may interrupt a replay, and the output command may need the running application. */
+    private boolean hasStoppedAtRest() {
+        Map<String, Long> committed = history.last(Entry.PeriodEnd.class)
+                .map(Entry.PeriodEnd::committed)
+                .orElse(Map.of());
+        return !SinkOutput.shrankAfterStop(history)
+                && IntStream.range(Math.max(0, inspected - rule.keys()), inspected)
+                        .allMatch(index -> history.inputs.isCommitted(index, committed));
+    }
+
+    private void change(int index, int difference) {
+        if (copies.merge(index, difference, Integer::sum) <= 0) {
+            copies.remove(index);
+        } else if (difference > 0) {
+            // A record that arrives after all was only late.
+            if (fedWhenWritten.put(index, fed) == null) {
+                wrong.remove(index);
+            }
+            doubtful.remove(index);
+            newestSeenByKey.merge(keyOf(index), index, Math::max);
+        }
+    }
+
+    private void inspect(int inputs, int period, boolean isExcused) {
+        inspected = inputs;
+        Map<Integer, List<Integer>> rowsByKey = copies.keySet().stream()
+                .filter(index -> !rule.isBad().test(index))
+                .collect(Collectors.groupingBy(this::keyOf));
+        hasSeveralRowsOfOneKey |= rowsByKey.values().stream()
+                .anyMatch(rows -> rows.stream().mapToInt(copies::get).sum() > 1);
+
+        for (int newest : rule.missingFrom(copies::containsKey, inputs)) {
+            OptionalInt actual = rowsByKey.getOrDefault(keyOf(newest), List.of()).stream()
+                    .mapToInt(index -> index)
+                    .max();
+            if (isExcused) {
+                doubtful.put(newest, period);
+            } else if (!hasUnorderedRow(newest, actual)) {
+                wrong.putIfAbsent(newest, new WrongRow(period, newest, actual, problemOf(newest, actual)));
+            }
+        }
+    }
+
+    /** A request that wasn't accepted may take effect at any time, and a record without a key has another partition. */
+    private boolean hasUnorderedRow(int newest, OptionalInt actual) {
+        return actual.isPresent()
+                ? !history.inputs.isAcknowledged(actual.getAsInt())
+                : copies.keySet().stream()
+                        .anyMatch(bad -> keyOf(bad) == keyOf(newest)
+                                && history.periodOfInput(bad) == history.periodOfInput(newest));
+    }
+
+    private Problem problemOf(int newest, OptionalInt actual) {
+        if (fedWhenWritten.containsKey(newest)) {
+            return actual.isPresent() ? Problem.OVERWRITTEN : Problem.DELETED;
+        }
+        return actual.stream().anyMatch(older -> fedWhenWritten.get(older) > newest)
+                ? Problem.LOST_OR_OVERWRITTEN
+                : Problem.LOST;
+    }
+
+    private int keyOf(int index) {
+        return index % rule.keys();
+    }
+}

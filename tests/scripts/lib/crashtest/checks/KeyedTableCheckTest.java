@@ -1,0 +1,72 @@
+package scripts.lib.crashtest.checks;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
+
+/** Plants the history of a table with one key. The step "look" says that the application has caught up. */
+class KeyedTableCheckTest {
+    private static Judgement judge(String options, String script) {
+        return RunScript.judge("sink one-key " + options, "feed 2; sink b; keyed; look / " + script);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        '' | feed 2; sink d; look | PASS: Every key held * 4 input records despite 1 fault. *one row for each key*
+        '' | feed 2; sink d; sink a; sink d; look | PASS*
+        '' | feed 1; look; sink c | PASS*
+        '' | feed 1; look / feed 1; sink d; look | FAIL*1 of 1 key lacked the newest record*
+        '' | feed 1; bad c; sink; look | PASS*
+        '' | feed 2; bad c; sink d; sink c; look | PASS*
+        '' | feed 1; look excused; sink c; look | PASS*
+        '' | feed 1; look excused / feed 1; sink d; look | INCOMPLETE: The table couldn't be checked*
+        '' | feed 1; look; suspended | FAIL*
+        dlq | feed 1; dlq c; look | PASS*
+        dlq | feed 2; dlq d; look | FAIL*
+        http | feed 1; rejected c; look | PASS*
+        http | feed 2; unanswered c; sink d; sink c; look | PASS*
+        '' | feed 1; sink b c; look | INCOMPLETE*several rows*
+        '' | feed 1; sink c | INCOMPLETE: The table couldn't be checked*
+        '' | feed 1; suspended; look | INCOMPLETE: The table couldn't be checked*
+        '' | feed 1; look; stall STUCK c; abort | FAIL: The application made no progress*
+        '' | feed 1; look; stall STUCK c; suspended; abort | INCOMPLETE*
+        '' | feed 1; sink c; look; commit 3; sink-after-stop b | FAIL*
+        '' | feed 1; sink c; look; sink-after-stop b | PASS*
+        '' | feed 1; sink c; look; commit 3; sink-after-stop | PASS*
+        """)
+    void onlyARowThatStaysWrongFails(String options, String script, String expected) {
+        FindingAssertions.assertLastLine(expected, judge(options, script));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        feed 1; look | 1 | *has ID b (offset 1) for key-0, instead of ID c (offset 2). That record never arrived.*
+        feed 1; sink c; sink b; look | 0 | *A late write of the older ID b (offset 1) replaced it.*
+        feed 2; sink c; look | 0 | *Either the older record was written last, or the newest one was lost.*
+        feed 1; sink c; sink; look | 0 | *has no row for key-0*The row disappeared.*
+        """)
+    void theStoryNamesBothRecords(String script, long lost, String expected) {
+        Judgement judgement = judge("", script);
+
+        FindingAssertions.assertFindings(expected, KeyedTableCheck.check(judgement.history), Finding.Cause.class);
+        assertEquals(lost, judgement.differences().orElseThrow().total(Differences.Kind.LOST));
+    }
+
+    @Test
+    void aRowThatWasNeverInspectedIsABlindSpot() {
+        History history = RunScript.history("sink one-key", "feed 2; sink b; keyed; look / feed 1; sink c; look");
+        var blindSpots = new BlindSpots(changed -> new KeyedRows(changed).wrong.isEmpty());
+
+        assertEquals(List.of(), blindSpots.check(history));
+        assertEquals(
+                1,
+                blindSpots
+                        .check(history.without(new Entry.CaughtUp(2, false)::equals))
+                        .size());
+    }
+}

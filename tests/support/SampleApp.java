@@ -165,6 +165,8 @@ public final class SampleApp {
             } else if (traits.contains("retries-all") && record.topic().equals("in")) {
                 producer.send(new ProducerRecord<>("later", record.key(), record.value()))
                         .get();
+            } else if (traits.contains("upserts")) {
+                callServer(record.key() + "/" + record.value());
             } else if (traits.contains("calls-server")) {
                 callServer(record.key());
             } else if (traits.contains("sink")) {

@@ -32,6 +32,7 @@ import support.TestCluster.Run;
 @Tag("faults")
 class RunningClusterTest {
     private static final String PASSWORD = "made-up-7";
+    private static final String TOKEN = "x7Kq9Zr2Lw";
     private static final String EXTERNAL = " --runtime external -b " + Cli.Common.LAB_NODES;
     private static final String MATRIX = "--fault kill-leader --kill-command true --start-command true";
 
@@ -67,11 +68,11 @@ class RunningClusterTest {
         }
     }
 
-    /** The step's title repeats the commands' password, so that the same run shows how the events are masked. */
+    /** The step's title repeats the commands' token, so that the same run shows how the events are masked. */
     @Tag("nightly")
     @Test
     void theLabLimitsItsCommands() throws Exception {
-        assertCommandsTimeOut(Lab::run, "--records 50", scenario("step Log in with " + PASSWORD, "kill 3", "start 3"));
+        assertCommandsTimeOut(Lab::run, "--records 50", scenario("step Log in with " + TOKEN, "kill 3", "start 3"));
         assertMasked(out(), "events.jsonl");
     }
 
@@ -94,8 +95,9 @@ class RunningClusterTest {
 
     /** The command notes its progress in a file. Only its first call is slow, so that the cleanup doesn't wait. */
     private String slowCommand(String action, int seconds) {
-        return "--%1$s-command=PASSWORD=%3$s test -e %2$s || { echo began; sleep %4$d && echo ended; } > %2$s"
-                .formatted(action, Invocation.quote(directory.resolve(action).toString()), PASSWORD, seconds);
+        String file = Invocation.quote(directory.resolve(action).toString());
+        return "--%1$s-command=%3$s test -e %2$s || { echo began; sleep %4$d && echo ended; } > %2$s"
+                .formatted(action, file, "PASSWORD=" + PASSWORD + " TOKEN=" + TOKEN, seconds);
     }
 
     /** The lab waits three minutes for the node. The test then starts it, or the recovery would wait as long again. */
@@ -160,6 +162,7 @@ class RunningClusterTest {
         assertAll(Stream.of(names).map(name -> () -> {
             String text = Files.readString(parent.resolve(name));
             assertFalse(text.contains(PASSWORD), name);
+            assertFalse(text.contains(TOKEN), name);
             assertFalse(text.isBlank(), name);
         }));
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.IntSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,8 @@ class GeneratedTablesTest {
         /** For how many samples each record has been the newest of its key, and not in the table. */
         private final Map<Integer, Integer> missedSamples = new HashMap<>();
 
+        private IntSupplier fedRecords;
+
         Table(Blueprint blueprint) {
             this.blueprint = blueprint;
             keys = SimulatedKafka.PARTITIONS * (blueprint.seed() % 3 == 0 ? 1 : 2);
@@ -120,9 +123,10 @@ class GeneratedTablesTest {
         }
 
         Optional<String> findDisagreement() {
-            Design design = keyedDesign(keys, comparesVersions ? Math::max : LAST_WRITE_WINS);
+            Design design = keyedDesign(keys, this::upsert);
             design.service = (number, world) -> {
                 if (number == 1) {
+                    fedRecords = world.kafka().inputs::count;
                     sample(world);
                 }
                 return new GeneratedService(number, blueprint, world, facts);
@@ -139,6 +143,14 @@ class GeneratedTablesTest {
             } catch (Exception | AssertionError e) {
                 return Optional.of(blueprint + "\n  " + keys + " keys, versions " + comparesVersions + "\n" + e);
             }
+        }
+
+        /** The next record of the key may be fed before a sample has seen this one. */
+        private int upsert(int row, int written) {
+            if (written >= fedRecords.getAsInt() - keys) {
+                missedSamples.remove(written);
+            }
+            return comparesVersions ? Math.max(row, written) : written;
         }
 
         private void sample(SimulatedService.Surroundings world) {

@@ -95,7 +95,7 @@ record KeyedTableCheck(History history, int keys) {
     private Finding explain(KeyedRows.WrongRow row) {
         String newest = describe(row.newest());
         String actual = row.actual().isPresent() ? describe(row.actual().getAsInt()) : "no row";
-        String state = "The sink has " + actual + " for " + keyOf(row.newest()) + ", instead of " + newest + ".";
+        String state = "The sink had " + actual + " for " + keyOf(row.newest()) + ", instead of " + newest + ".";
         String appeared = "The newest record, " + newest + ", appeared in the sink.";
         String advice =
                 "Handle the records of one key in order, or let the write compare a version, such as the offset.";

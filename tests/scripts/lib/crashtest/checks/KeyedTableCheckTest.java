@@ -45,10 +45,10 @@ class KeyedTableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        feed 1; look | 1 | *has ID b (offset 1) for key-0, instead of ID c (offset 2). That record never arrived.*
+        feed 1; look | 1 | *had ID b (offset 1) for key-0, instead of ID c (offset 2). That record never arrived.*
         feed 1; sink c; sink b; look | 0 | *A late write of the older ID b (offset 1) replaced it.*
         feed 2; sink c; look | 0 | *Either the older record was written last, or the newest one was lost.*
-        feed 1; sink c; sink; look | 0 | *has no row for key-0*The row disappeared.*
+        feed 1; sink c; sink; look | 0 | *had no row for key-0*The row disappeared.*
         """)
     void theStoryNamesBothRecords(String script, long lost, String expected) {
         Judgement judgement = judge("", script);

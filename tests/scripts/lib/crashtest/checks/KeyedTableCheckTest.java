@@ -58,6 +58,36 @@ class KeyedTableCheckTest {
     }
 
     @Test
+    void aStallExcusesOnlyTheRecordsThatItHeldUp() {
+        History history = judge("", "feed 1; look / feed 1; look; stall STUCK d; abort").history;
+
+        assertEquals(List.of(2), List.copyOf(new KeyedRows(history).wrong.keySet()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        feed 2; sink d | true
+        feed 1; look; feed 1; sink d | false
+        feed 1; abort | false
+        feed 2; bad c; sink d; look | false
+        """)
+    void aReplacedRecordHasArrivedUnlessAnInspectionMissedIt(String script, boolean expected) {
+        assertEquals(expected, new KeyedRows(judge("", script).history).hasArrived(2));
+    }
+
+    @Test
+    void moreKeysAreSuggestedIfNoneShareAPartition() {
+        List<Finding> findings = KeyedTableCheck.check(judge("", "feed 1; sink c; look").history);
+        List<String> advice = findings.stream()
+                .map(Finding::toString)
+                .filter(text -> text.contains("--keys"))
+                .map(text -> text.replaceFirst(".*(--keys \\d+).*", "$1"))
+                .toList();
+
+        assertEquals(List.of("--keys 4"), advice);
+    }
+
+    @Test
     void aRowThatWasNeverInspectedIsABlindSpot() {
         History history = RunScript.history("sink one-key", "feed 2; sink b; keyed; look / feed 1; sink c; look");
         var blindSpots = new BlindSpots(changed -> new KeyedRows(changed).wrong.isEmpty());

@@ -37,6 +37,12 @@ class KubernetesHooksTest {
     private static final int SET_IMAGE_DELAY_SECONDS = 8;
 
     @Test
+    void healthFindsNoProblem() throws Exception {
+        TestKubernetes.awaitInSync();
+        runWithVariables("./jbang health").exits(Cli.OK);
+    }
+
+    @Test
     void killedControllerStaysDownUntilRestored() throws Exception {
         killAndRestore("", "controller");
     }

@@ -3250,7 +3250,36 @@ public class PerfTest implements Callable<Integer> {
          * A client continues with the addresses that the bootstrap server advertises, so one of those must work too.
          */
         public static Contact withBroker(Clients clients) {
-            Contact bootstrap = first(clients, bootstrapNodes(clients), EndpointType.BROKER);
+            List<Node> addresses = new ArrayList<>(bootstrapNodes(clients));
+            Contact bootstrap = first(clients, addresses, EndpointType.BROKER);
+            try {
+                return withAdvertisedBroker(clients, bootstrap);
+            } catch (Unreachable e) {
+                addresses.remove(bootstrap.node);
+                return withOtherBrokers(clients, addresses, bootstrap.view.nodes())
+                        .orElseThrow(() -> e);
+            }
+        }
+
+        /** Another Kafka may have taken a dead node's port, so the remaining addresses may lead to other brokers. */
+        private static Optional<Contact> withOtherBrokers(
+                Clients clients, List<Node> addresses, List<Node> unreachable) {
+            if (addresses.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                Contact bootstrap = first(clients, addresses, EndpointType.BROKER);
+                if (bootstrap.view.nodes().equals(unreachable)) {
+                    bootstrap.close();
+                    return Optional.empty();
+                }
+                return Optional.of(withAdvertisedBroker(clients, bootstrap));
+            } catch (Unreachable e) {
+                return Optional.empty();
+            }
+        }
+
+        private static Contact withAdvertisedBroker(Clients clients, Contact bootstrap) {
             List<Node> brokers = bootstrap.view.nodes().stream()
                     .filter(broker -> !broker.isFenced())
                     .sorted(Comparator.comparing(broker -> broker.port() != bootstrap.node.port()))

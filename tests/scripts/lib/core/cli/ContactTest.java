@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.KillNode;
+import scripts.ReachTest;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.QuorumStatus;
 import support.PlantedBrokers;
@@ -38,6 +39,16 @@ class ContactTest {
     @AfterEach
     void stopBrokers() throws Exception {
         brokers.close();
+    }
+
+    @Test
+    void anAddressThatLeadsNowhereDoesNotHideTheNextOne() throws Exception {
+        try (var other = new ReachTest.Planted(ReachTest.Kind.LOST, "nowhere.invalid", 0);
+                Contact contact = Contact.withBroker(
+                        clients.with(Map.of("bootstrap.servers", other.address() + "," + brokers.address())));
+                Contact direct = Contact.withBroker(clients)) {
+            assertEquals(direct.view().nodes(), contact.view().nodes());
+        }
     }
 
     @Test

@@ -307,9 +307,15 @@ class IsrWatcherTest {
         try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
 
-            int code = run("--once", "--until", "in-sync", "--timeout", "700ms").code();
+            // On a busy machine, the deadline can pass before the first metadata, which is another case.
+            var code = new AtomicInteger();
+            TestCluster.await("a run that gets the metadata in time", () -> {
+                code.set(run("--once", "--until", "in-sync", "--timeout", "700ms")
+                        .code());
+                return code.get() != Cli.UNREACHABLE;
+            });
 
-            assertTrue(code == Cli.MISSED || code == Cli.UNREACHABLE, "The exit code was " + code);
+            assertEquals(Cli.MISSED, code.get());
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -25,6 +27,7 @@ import support.ChildArchive;
 import support.DashboardProcess;
 import support.PlantedBrokers;
 import support.Repository;
+import support.Terminal;
 import support.TestCluster;
 import support.TestCluster.Run;
 
@@ -123,6 +126,34 @@ class RunningClusterTest {
         } finally {
             lab.process().destroy();
         }
+    }
+
+    /** The matrix waits several minutes for the node before it checks the records on the other two. */
+    @Tag("weekly")
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void theMatrixReportsALossEvenIfANodeStaysDown() throws Exception {
+        assumeTrue(Terminal.has("kcat"), "kcat isn't installed.");
+        String java = ChildArchive.java().stream().map(Invocation::quote).collect(Collectors.joining(" "));
+        String kill = java + " " + KillNode.class.getName() + " {id} --data-dir "
+                + Invocation.quote(TestCluster.DATA.toString());
+
+        // The program reports its fifth record as stored without sending it.
+        String program =
+                "n=0; while n=$((n + 1)); do [ $n = 5 ] || echo $n | kcat -P -b {bootstrap} -t {topic} -p $((n % 3))"
+                        + " && echo stored $n; sleep 0.1; done";
+
+        Run run = run(
+                FailoverMatrix::run,
+                "--fault kill-leader --fault-duration 100ms --start-command true --json" + EXTERNAL,
+                "--kill-command=" + kill,
+                "--producer-command=" + program,
+                "--stored=stored (.+)",
+                "--out=" + out());
+
+        Map<String, Object> result = run.exits(Cli.INCOMPLETE).event("matrix-run");
+        assertEquals("fail", result.get("verdict"), run.toString());
+        assertEquals(1, result.get("saidNotStored"), run.toString());
     }
 
     /** The run ends in its first step, because the running cluster lacks the property. */

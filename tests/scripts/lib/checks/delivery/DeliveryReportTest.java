@@ -37,13 +37,16 @@ class DeliveryReportTest extends LedgerFixture {
         for (String field : List.of("lostFrom", "lostTo", "permitted", "clients", "reasons")) {
             assertFalse(verdict.fields().asMap().containsKey(field), field);
         }
-        assertEquals(
-                List.of("read|2", "of other runs|0", "lost|0"),
-                rows(verdict.tables().get(0)).subList(5, 8));
-        assertEquals(
-                List.of("PARTITION|ACKNOWLEDGED|READ", "0|2|2"),
-                rows(verdict.tables().get(1)));
-        assertEquals(List.of("", ""), verdict.tables().subList(2, 4));
+
+        List<List<String>> tables = verdict.tables().stream()
+                .filter(table -> !table.isEmpty())
+                .map(table -> rows(table))
+                .toList();
+        assertEquals(2, tables.size(), "Only the totals and the partitions need a table: " + tables);
+        assertTrue(
+                tables.stream().anyMatch(rows -> rows.containsAll(List.of("read|2", "of other runs|0", "lost|0"))),
+                tables.toString());
+        assertTrue(tables.contains(List.of("PARTITION|ACKNOWLEDGED|READ", "0|2|2")), tables.toString());
     }
 
     @ParameterizedTest

@@ -74,14 +74,16 @@ class SecretBoundariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "order-123456, order-1234567, order-1234567",
-        "order-1234567, order-12345678, order-12345678",
-        "123456789, 9123456789 123456789, 9123456789 ***",
-        "hunter2x, 9hunter2x9, 9***9"
-    })
-    void anAdjacentDigitPreventsMaskingOnlyInAnIdOrANumber(String password, String text, String expected) {
-        assertEquals(expected, secrets("--password", password).hide(text));
+    @CsvSource({"order-123456, order-1234567", "order-1234567, order-12345678", "123456789, 9123456789"})
+    void anIdThatHappensToContainThePasswordStaysWhole(String password, String id) {
+        assertEquals(id, secrets("--password", password).hide(id));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"123456789, 9 123456789 9", "hunter2x, 9hunter2x9"})
+    void digitsAroundAPasswordDoNotRevealIt(String password, String text) {
+        assertEquals(
+                text.replace(password, "***"), secrets("--password", password).hide(text));
     }
 
     @Test

@@ -159,6 +159,8 @@ final class GeneratedService implements ServiceLogic {
                 facts.putIfAbsent(index, new RecordFacts());
                 facts.get(index).isRevisited = facts.entrySet().stream()
                         .anyMatch(other -> other.getKey() > index && other.getValue().disturbance != null);
+                facts.get(index).isFetchedAfterLaterFault =
+                        facts.get(index).isRevisited || facts.get(index).precedesDisturbedCommit;
                 facts.get(index).wasTakenOver |= facts.get(index).isHeld;
                 fetched.add(index);
                 committable.set(index, blueprint.commitPosition() == 0 && !blueprint.hasOneThread());
@@ -186,6 +188,10 @@ final class GeneratedService implements ServiceLogic {
 
         Treatment treatment = proxy.treat(Call.kafkaCommit(instance));
         lastCommit = deliveryOf(treatment);
+        if (treatment != Treatment.Plain.FORWARD) {
+            int newest = world.kafka().inputs.count() - 1;
+            facts.forEach((index, record) -> record.precedesDisturbedCommit |= index < newest);
+        }
         if (treatment == Treatment.Plain.FORWARD || SimulatedDatabase.losesResponse(treatment)) {
             IntStream.of(advanced).forEach(this::storeOffset);
         }
@@ -417,11 +423,12 @@ final class GeneratedService implements ServiceLogic {
         }
 
         private void takeEffect(Operation operation) {
-            note(record -> record.effects.add(operation));
-            int newest = world.kafka().inputs.count() - 1;
-            if (inputs.contains(newest)) {
-                facts.get(newest).effectsBeforeNextRecord.add(operation);
-            }
+            note(record -> {
+                record.effects.add(operation);
+                if (!record.isFetchedAfterLaterFault) {
+                    record.effectsBeforeLaterFault.add(operation);
+                }
+            });
             if (operation == Operation.PUBLISH) {
                 recordWrite("out");
             }

@@ -209,12 +209,11 @@ class GeneratedServicesTest {
                 assertEquals(record.causedRestart, marks.contains("restarted"), "restarted: " + context);
                 assertEquals(isStoredAndDead(record), marks.contains("dead-lettered"), "dead-lettered: " + context);
 
-                // A commit that is one short also lets later faults repeat the record, which the mark may leave out.
-                boolean isMarked = marks.contains("written-twice");
-                List<Operation> effects = isMarked || !blueprint.commitStyle().usesLastOffset()
-                        ? record.effects
-                        : record.effectsBeforeNextRecord;
-                assertEquals(hasUncheckedRepetition(effects), isMarked, "written-twice: " + context);
+                // A commit that is one short also lets later faults repeat the record, which the mark leaves out.
+                List<Operation> effects =
+                        blueprint.commitStyle().usesLastOffset() ? record.effectsBeforeLaterFault : record.effects;
+                assertEquals(
+                        hasUncheckedRepetition(effects), marks.contains("written-twice"), "written-twice: " + context);
             }
         }
 

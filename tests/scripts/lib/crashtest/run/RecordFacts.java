@@ -9,8 +9,8 @@ final class RecordFacts {
     /** The calls that took effect for good, once for each time. */
     final List<Blueprint.Operation> effects = new ArrayList<>();
 
-    /** The effects that came before another record was fed, which no later fault can have caused. */
-    final List<Blueprint.Operation> effectsBeforeNextRecord = new ArrayList<>();
+    /** The effects that came before a later fault made Kafka deliver the record again. */
+    final List<Blueprint.Operation> effectsBeforeLaterFault = new ArrayList<>();
 
     /** The first call for the record that the proxy didn't simply forward, and what it did instead. */
     Blueprint.Operation disturbedCall;
@@ -38,6 +38,12 @@ final class RecordFacts {
 
     /** The record was fetched again after a fault had hit a later one. */
     boolean isRevisited;
+
+    /** A fault has hit the Kafka commit of a later record. */
+    boolean precedesDisturbedCommit;
+
+    /** Like {@link #isRevisited}, but a fault at a Kafka commit counts too. */
+    boolean isFetchedAfterLaterFault;
 
     /** The record was in the batch of a later record when a fault hit that one. */
     boolean sharedLaterFault;

@@ -16,82 +16,95 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the cause and the advice for a cell's record that lacks a call. */
 class CallDiagnosisTest {
-    private static final String EARLY = "The application committed the record before call 1 was done. ";
-    private static final String WAIT = EARLY + "Wait for call 1 before you commit the offset.";
-    private static final String ON_SUCCESS = " only after call 1 has succeeded, and treat a timeout as a failure.";
-    private static final String IGNORED = "The application committed the record, although call 1 never succeeded. ";
-    private static final String RETRY = "Retry the call, or stop without committing the record.";
-    private static final String MARKED = " It treats the record as done too early. ";
-    private static final String OUTBOX =
-            "Store the work for call 4 in the transaction of call 2, and do it from there (an outbox).";
-
     @Test
     void aCommitDuringAHoldMayFollowAnInvisibleTimeout() {
-        String text =
-                EARLY + "Either it didn't wait for the call, or it stopped waiting after a timeout. Commit the offset"
-                        + ON_SUCCESS;
-        cell("POST", "deliver, hit POST DISCARDED, commit, crash").assertLoss(text, EARLY_COMMIT);
+        cell("POST", "deliver, hit POST DISCARDED, commit, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
         cell("POST", "deliver, hit POST DISCARDED, no-thread-waits, commit, crash")
-                .assertLoss(text, EARLY_COMMIT);
-        cell("POST", "deliver, hit POST DELAYED, commit, give-up, fault-end").assertLoss(text, EARLY_COMMIT);
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
+        cell("POST", "deliver, hit POST DELAYED, commit, give-up, fault-end")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
     }
 
     @Test
     void aWaitingThreadOrAnEarlierCommitRulesOutATimeout() {
-        cell("POST", "deliver, hit POST DISCARDED, thread-waits, commit, crash").assertLoss(WAIT, EARLY_COMMIT);
-        cell("POST", "deliver, commit, hit POST DISCARDED, crash").assertLoss(WAIT, EARLY_COMMIT);
-        cell("POST", "deliver, commit, hit POST FAILED, crash").assertLoss(WAIT, EARLY_COMMIT);
+        cell("POST", "deliver, hit POST DISCARDED, thread-waits, commit, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
+        cell("POST", "deliver, commit, hit POST DISCARDED, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
+        cell("POST", "deliver, commit, hit POST FAILED, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
     }
 
     @Test
     void aCommitBetweenRetriesIsEarly() {
-        cell("POST", "deliver, hit POST FAILED, commit, POST FAILED").assertLoss(WAIT, EARLY_COMMIT);
+        cell("POST", "deliver, hit POST FAILED, commit, POST FAILED")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
     }
 
     @Test
     void anEarlyCommitNamesTheUnfinishedCall() {
-        String second =
-                "The application committed the record before call 2 was done. Wait for call 2 before you commit the"
-                        + " offset.";
-        cell("OFFSETS POST", "deliver, hit OFFSETS RESPONSE_LOST, crash").assertLoss(second, EARLY_COMMIT);
-        cell("INSERT POST", "deliver, commit, hit INSERT DONE, crash").assertLoss(second, EARLY_COMMIT);
-        cell("SELECT POST", "deliver, commit, hit SELECT DISCARDED, crash").assertLoss(WAIT, EARLY_COMMIT);
-        cell("BEGIN INSERT COMMIT", "deliver, commit, hit BEGIN DONE, crash").assertLoss(WAIT, EARLY_COMMIT);
+        cell("OFFSETS POST", "deliver, hit OFFSETS RESPONSE_LOST, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 2");
+        cell("INSERT POST", "deliver, commit, hit INSERT DONE, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 2");
+        cell("SELECT POST", "deliver, commit, hit SELECT DISCARDED, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
+        cell("BEGIN INSERT COMMIT", "deliver, commit, hit BEGIN DONE, crash")
+                .assertCauses(EARLY_COMMIT)
+                .assertAdvises("Wait for call 1");
     }
 
     @Test
     void aWriteBeforeTheCommitMayHaveHandedTheRecordOver() {
         cell("INSERT POST", "deliver, INSERT, commit, hit POST DISCARDED, crash")
-                .assertLoss(
-                        "The application committed the record before call 2 was done.",
-                        EARLY_COMMIT,
-                        LEFT_IN_BACKGROUND,
-                        SKIPPED_REPETITION);
+                .assertCauses(EARLY_COMMIT, LEFT_IN_BACKGROUND, SKIPPED_REPETITION)
+                .assertOnlyStates("before call 2");
         cell("SELECT POST", "deliver, SELECT, commit, hit POST DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT);
     }
 
     @Test
     void aCommitAfterGivingUpIgnoresTheTimeout() {
-        String gaveUp = "The application gave up on call 1 after 2.0 s, and ";
         cell("POST", "deliver, hit POST DELAYED, give-up, commit")
-                .assertLoss(gaveUp + "committed the record anyway. Commit the offset" + ON_SUCCESS, IGNORED_TIMEOUT);
+                .assertCauses(IGNORED_TIMEOUT)
+                .assertAdvises(
+                        "gave up on call 1 after 2.0 s", "committed the record", "Commit the offset only after call 1");
         cell("POST", "hit POST DELAYED, give-up, accept")
-                .assertLoss(gaveUp + "accepted the request anyway. Accept the request" + ON_SUCCESS, IGNORED_TIMEOUT);
+                .assertCauses(IGNORED_TIMEOUT)
+                .assertAdvises(
+                        "gave up on call 1 after 2.0 s",
+                        "accepted the request",
+                        "Accept the request only after call 1");
     }
 
     @Test
     void anErrorWithoutARetryWasIgnored() {
-        cell("POST", "deliver, hit POST FAILED, commit").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
-        cell("POST", "deliver, hit POST FAILED, commit, SELECT").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
-        cell("SEND", "deliver, hit SEND REJECTED, commit").assertLoss(IGNORED + RETRY, IGNORED_REJECTION);
+        cell("POST", "deliver, hit POST FAILED, commit")
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("call 1 never succeeded", "stop without committing");
+        cell("POST", "deliver, hit POST FAILED, commit, SELECT")
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("call 1 never succeeded", "stop without committing");
+        cell("SEND", "deliver, hit SEND REJECTED, commit")
+                .assertCauses(IGNORED_REJECTION)
+                .assertAdvises("call 1 never succeeded", "stop without committing");
         cell("INSERT POST", "deliver, hit INSERT RESPONSE_LOST")
-                .assertLoss("The application went on, although call 1 got no response. " + RETRY, IGNORED_FAILURE);
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("went on", "call 1 got no response", "Retry");
         cell("POST", "hit POST FAILED, accept")
-                .assertLoss(
-                        "The application accepted the request, although call 1 never succeeded. Retry the call, or"
-                                + " respond with an error.",
-                        IGNORED_FAILURE);
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("accepted the request", "call 1 never succeeded", "respond with an error");
     }
 
     @Test
@@ -99,35 +112,42 @@ class CallDiagnosisTest {
         for (String steps : List.of(
                 "hit POST FAILED, POST FAILED, commit", "commit, hit POST FAILED", "hit POST FAILED, commit, crash")) {
             cell("POST", "deliver, " + steps)
-                    .assertLoss(IGNORED + "Don't commit an unfinished record.", IGNORED_FAILURE, EARLY_COMMIT);
+                    .assertCauses(IGNORED_FAILURE, EARLY_COMMIT)
+                    .assertAdvises("call 1 never succeeded", "unfinished record.");
         }
     }
 
     @Test
     void onlyAShutdownBeforeTheCommitChangesTheAdvice() {
         cell("POST", "deliver, hit POST FAILED, sigterm, commit")
-                .assertLoss(IGNORED + "Don't commit an unfinished record, even during a shutdown.", IGNORED_FAILURE);
-        cell("POST", "deliver, hit POST FAILED, commit, sigterm").assertLoss(IGNORED + RETRY, IGNORED_FAILURE);
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("call 1 never succeeded", "during a shutdown");
+        cell("POST", "deliver, hit POST FAILED, commit, sigterm")
+                .assertCauses(IGNORED_FAILURE)
+                .assertAdvises("call 1 never succeeded", "stop without committing");
     }
 
     @Test
     void aSkipIsBlamedOnAMarkOnlyAfterAnEarlierWrite() {
-        String fact = "On its next attempt, the application left out call 2.";
         cell("SELECT POST", "deliver, SELECT, hit POST DISCARDED, crash, deliver, commit")
-                .assertLoss(fact, SKIPPED_REPETITION);
+                .assertCauses(SKIPPED_REPETITION)
+                .assertOnlyStates("application left out call 2");
         cell("INSERT POST", "deliver, INSERT, hit POST DISCARDED, crash, deliver, commit")
-                .assertLoss(fact + MARKED + "Mark the record as done only after call 2.", SKIPPED_REPETITION);
+                .assertCauses(SKIPPED_REPETITION)
+                .assertAdvises("application left out call 2", "done only after call 2");
     }
 
     @Test
     void theAdviceForASkipDependsOnTheTransactions() {
-        String fact = "On its next attempt, the application repeated call 2, but left out call 4." + MARKED;
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST FAILED, BEGIN, INSERT, crash")
-                .assertLoss(fact + OUTBOX, SKIPPED_REPETITION);
+                .assertCauses(SKIPPED_REPETITION)
+                .assertAdvises("repeated call 2", "left out call 4", "call 4 in the transaction of call 2", "outbox");
         cell("BEGIN INSERT COMMIT UPDATE", "BEGIN, INSERT, COMMIT, hit UPDATE FAILED, BEGIN, INSERT")
-                .assertLoss(fact + "Make calls 2 and 4 in one transaction.", SKIPPED_REPETITION);
+                .assertCauses(SKIPPED_REPETITION)
+                .assertAdvises("repeated call 2", "left out call 4", "calls 2 and 4 in one transaction");
         cell("SELECT INSERT UPDATE POST", "SELECT, INSERT, UPDATE, hit POST FAILED, INSERT")
-                .assertLoss(fact + "Mark the record as done only after call 4.", SKIPPED_REPETITION);
+                .assertCauses(SKIPPED_REPETITION)
+                .assertAdvises("repeated call 2", "left out call 4", "done only after call 4");
     }
 
     @Test
@@ -142,7 +162,8 @@ class CallDiagnosisTest {
     @Test
     void anUnacceptedRequestIsHalfDoneOnlyIfACallTookEffect() {
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST DISCARDED, no-response, crash")
-                .assertLoss("Call 2 took effect, but nothing made up for call 4. " + OUTBOX, HALF_DONE);
+                .assertCauses(HALF_DONE)
+                .assertAdvises("Call 2 took effect", "call 4 in the transaction of call 2", "outbox");
         cell("POST", "hit POST FAILED, reject").assertUnexplained();
         cell("BEGIN INSERT COMMIT", "BEGIN, INSERT, hit COMMIT FAILED, reject").assertUnexplained();
     }
@@ -150,9 +171,11 @@ class CallDiagnosisTest {
     @Test
     void aHalfDoneRequestNamesTheWriteAndNotAnEarlierRead() {
         cell("SELECT INSERT POST", "SELECT, INSERT, hit POST FAILED, reject")
-                .assertLoss("Call 2 took effect, but nothing made up for call 3.", HALF_DONE);
+                .assertCauses(HALF_DONE)
+                .assertOnlyStates("Call 2 took effect", "call 3");
         cell("INSERT UPDATE POST", "UPDATE, hit POST FAILED, reject")
-                .assertLoss("Call 2 took effect, but nothing made up for call 3.", HALF_DONE);
+                .assertCauses(HALF_DONE)
+                .assertOnlyStates("Call 2 took effect", "call 3");
     }
 
     @Test
@@ -164,10 +187,8 @@ class CallDiagnosisTest {
     @Test
     void aBackgroundCallIsLeftToItsThread() {
         cell("INSERT RELAY", "deliver, INSERT, commit, hit RELAY DISCARDED, crash")
-                .assertLoss(
-                        "The record was stored for the thread that polls for such records, but that thread never"
-                                + " completed call 2 for it.",
-                        LEFT_IN_BACKGROUND);
+                .assertCauses(LEFT_IN_BACKGROUND)
+                .assertOnlyStates("thread never completed call 2");
     }
 
     @Test

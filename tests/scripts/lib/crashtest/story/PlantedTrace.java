@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.story;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
@@ -225,8 +226,24 @@ final class PlantedTrace {
         assertEquals(new Conclusion(text, Set.of(mechanisms)), diagnosis().ofLoss());
     }
 
-    void assertCauses(Mechanism... mechanisms) {
+    PlantedTrace assertCauses(Mechanism... mechanisms) {
         assertEquals(Set.of(mechanisms), diagnosis().ofLoss().mechanisms());
+        return this;
+    }
+
+    /** Checks the facts and the advice that a reader needs, but not the words between them. */
+    void assertAdvises(String... phrases) {
+        String text = diagnosis().ofLoss().text();
+        for (String phrase : phrases) {
+            assertTrue(text.contains(phrase), "'" + phrase + "' is missing from: " + text);
+        }
+    }
+
+    /** The diagnosis must be one sentence with these facts, without advice. */
+    void assertOnlyStates(String... phrases) {
+        assertAdvises(phrases);
+        String text = diagnosis().ofLoss().text();
+        assertFalse(text.contains(". "), text);
     }
 
     void assertUnexplained() {

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +20,9 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ProgramSecrets;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.RequestFault;
@@ -43,15 +49,31 @@ class NotebookCommandsTest {
     }
 
     @Test
-    void brokerPropertiesAreQuotedAndMasked(@TempDir Path directory) {
+    void brokerPropertiesAreQuotedAndMasked(@TempDir Path directory) throws Exception {
         var settings = new ExperimentCluster.Settings(
                 KillNode.RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
         ProcessCluster cluster = new ProcessCluster(settings, Set.of(), new Cli.Common(), LabRun.messages("en"));
         cluster.brokerProperties.values.put("super.users", "User:a;User:b");
         cluster.brokerProperties.values.put("ssl.key.password", "opensesame");
 
-        String written = ProgramSecrets.in(cluster.brokerProperties.toArguments(), Map.of())
-                .hideInOwnText(cluster.command());
+        Cli.Common common = new Cli.Common();
+        common.out = ExperimentCluster.quiet();
+        common.err = ExperimentCluster.quiet();
+        common.secrets = ProgramSecrets.in(cluster.brokerProperties.toArguments(), Map.of());
+        LabJournal journal = new LabJournal(common, LabRun.messages("en"), Writer.nullWriter(), e -> {});
+        journal.begin("Boot the cluster", cluster.command());
+
+        var run = new LabNotebook.Run("A run", "lab", false, 3);
+        new LabReport(
+                        common,
+                        journal,
+                        new LabFolder(directory, LabRun.FILES),
+                        new LabVerdict(),
+                        run,
+                        TerminalWidth.NO_LIMIT)
+                .write(new LabVerdict.End("classic", "INTERRUPTED", Duration.ofSeconds(1)));
+
+        String written = Files.readString(directory.resolve("notebook.md"));
         assertFalse(written.contains("opensesame"), written);
         assertTrue(written.contains("super.users=User:a;User:b' "), written);
     }

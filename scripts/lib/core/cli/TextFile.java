@@ -248,7 +248,8 @@ public final class TextFile {
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
-            int count = super.read(buffer, offset, length);
+            // Only an unfinished line is measured, so a read must end where its line becomes too long.
+            int count = super.read(buffer, offset, (int) Math.min(length, MAX_LINE_BYTES + 1 - currentLineBytes));
 
             int lastIndex = offset + count - 1;
             int newlineIndex = lastIndex;

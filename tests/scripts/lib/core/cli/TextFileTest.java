@@ -178,4 +178,16 @@ class TextFileTest {
                 "The input contains a line that is longer than 16 MB. Check that you specified the right file.",
                 error.getMessage());
     }
+
+    @Test
+    void rejectsALongLineThatEndsWithinOneRead() {
+        byte[] line = new byte[20 << 20];
+        Arrays.fill(line, (byte) 'x');
+        line[line.length - 1] = '\n';
+
+        assertThrows(
+                Cli.Exit.class,
+                () -> TextFile.decode(new ByteArrayInputStream(line))
+                        .readNBytes(new byte[line.length], 0, line.length));
+    }
 }

@@ -29,6 +29,8 @@ public class Cli extends ExitCodes {
      * passes events to a listener and lets a caller choose the cluster.
      */
     public static class Common extends Output {
+        private static final Consumer<Map<String, Object>> NO_LISTENER = event -> {};
+
         public static final String LAB_NODES = LabCluster.DEFAULT_ADDRESSES;
 
         private static final String DEFAULT_REQUEST_TIMEOUT_MS = "30000";
@@ -39,7 +41,7 @@ public class Cli extends ExitCodes {
         @Mixin
         public ConnectionOptions options = new CallerConnection();
 
-        public Consumer<Map<String, Object>> listener = event -> {};
+        public Consumer<Map<String, Object>> listener = NO_LISTENER;
 
         /** How long Ctrl-C waits for the command to clean up. */
         public Duration patience = Runner.CLEANUP_TIMEOUT;
@@ -194,8 +196,11 @@ public class Cli extends ExitCodes {
 
         @Override
         public synchronized void emit(String type, Object fields) {
-            Map<String, Object> event = newEvent(spec.name(), type, EventRecords.fields(fields));
-            writer.execute(() -> write(event));
+            // The witness emits an event for each batch, so an event that has no reader must cost nothing.
+            if (json || events != null || !listener.equals(NO_LISTENER)) {
+                Map<String, Object> event = newEvent(spec.name(), type, EventRecords.fields(fields));
+                writer.execute(() -> write(event));
+            }
         }
 
         /** Emits an event on behalf of another command, whose engine this command has called. */

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import support.TestCluster;
 
 /** Tests the file behind --events. */
@@ -51,5 +53,20 @@ class EventFileTest {
 
         events.release();
         assertEquals("after\n", Files.readString(file));
+    }
+
+    @Test
+    void anEventIsNotQueuedUnlessItHasAReader() {
+        List<Runnable> queued = new ArrayList<>();
+        Cli.Common common = new Cli.Common();
+        common.spec = CommandLine.Model.CommandSpec.create();
+        common.writer = queued::add;
+
+        common.emit("ack", "seq", 1);
+        assertEquals(0, queued.size());
+
+        common.json = true;
+        common.emit("ack", "seq", 2);
+        assertEquals(1, queued.size());
     }
 }

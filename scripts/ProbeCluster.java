@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.*;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,6 +25,7 @@ import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 
@@ -76,6 +78,13 @@ public class ProbeCluster implements Callable<Integer> {
                     + " internal topics.")
     boolean all;
 
+    @Option(
+            names = "--lang",
+            paramLabel = "en|ru",
+            description = "Explain the results in this language. By default, a terminal gets English, and a pipe"
+                    + " or a notebook gets short texts that never change.")
+    String language;
+
     @Mixin
     Cli.Common common = new Cli.Common();
 
@@ -92,13 +101,16 @@ public class ProbeCluster implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (checkTimeout.toMillis() < 100) throw new Cli.Exit(2, "--check-timeout must be at least 100ms.");
+        String tableLanguage = Objects.requireNonNullElse(language, "en");
+        Messages.requireLanguage(tableLanguage);
+
         common.nameCluster(common.client());
         Probe probe = probe();
         List<ProbeAnswer> answers = probe.run();
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
-            boolean isTerminal = width != TerminalWidth.NO_LIMIT;
-            List<String> table = isTerminal ? ProbeTable.lines(answers, "en") : ProbeTable.lines(answers);
+            boolean isForPeople = language != null || width != TerminalWidth.NO_LIMIT;
+            List<String> table = isForPeople ? ProbeTable.lines(answers, tableLanguage) : ProbeTable.lines(answers);
             table.forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();

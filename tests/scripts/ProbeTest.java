@@ -318,7 +318,10 @@ class ProbeTest {
                         + ", so producers can't write there. Run './jbang health' for suggested fixes.\n",
                 run.err());
         assertEquals(0, TestCluster.startNode("" + dead).code());
-        TestCluster.run(ProbeCluster::run, "--topic", topic).exits(0);
+        String explained = TestCluster.run(ProbeCluster::run, "--topic", topic, "--lang", "en")
+                .exits(0)
+                .out();
+        assertTrue(explained.contains("The metadata lists brokers "), explained);
         TestCluster.deleteTopics(List.of(topic));
     }
 
@@ -489,5 +492,12 @@ class ProbeTest {
             assertTrue(run.err().contains("--check-timeout must be at least 100ms."), run.toString());
         }
         assertFalse(TestCluster.run(ProbeCluster::run, "--help").out().contains("--each"));
+    }
+
+    @Test
+    void anUnknownLanguageIsRejectedBeforeAnyCheck() {
+        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--lang", "xx", "-b", "localhost:1");
+
+        assertTrue(run.exits(Cli.USAGE).err().contains("Use --lang en or ru."), run.err());
     }
 }

@@ -207,9 +207,9 @@ public class Probe {
     }
 
     private List<Future<List<ProbeAnswer>>> notWritable() {
-        String why = topic == null
-                ? "no topic of its own could be created; --topic names one"
-                : absence() + ", and none can be created";
+        ProbeDetail why = topic == null
+                ? ProbeDetail.Simple.NO_OWN_TOPIC
+                : ProbeDetail.of(absence() + ", and none can be created", "table.cannot-create", topic);
         return Stream.of("produce acks=0", "produce acks=1", "produce acks=all", "read committed")
                 .map(question -> ProbeClients.notAsked(question, why))
                 .toList();
@@ -217,7 +217,8 @@ public class Probe {
 
     /** Returns why the topic that was named cannot be used. */
     private String absence() {
-        return metadata.absence("there is no topic " + topic);
+        return metadata.absence(new ProbeDetail.Verbatim("there is no topic " + topic))
+                .stableText();
     }
 
     private ProbeDetail create(Admin admin) throws Exception {
@@ -245,7 +246,10 @@ public class Probe {
     }
 
     private Future<List<ProbeAnswer>> askToAlter(String subject) {
-        if (subject == null) return ProbeClients.notAsked("alter config", metadata.absence("there is no topic"));
+        if (subject == null) {
+            return ProbeClients.notAsked("alter config", metadata.absence(ProbeDetail.Simple.NO_TOPIC));
+        }
+
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, subject);
         ConfigEntry retention = new ConfigEntry("retention.ms", "604800000");
         List<AlterConfigOp> operations = List.of(new AlterConfigOp(retention, AlterConfigOp.OpType.SET));
@@ -264,7 +268,10 @@ public class Probe {
     private Future<List<ProbeAnswer>> askForGroup(String subject) {
         ProbeCoordinators coordinators = new ProbeCoordinators(clients, metadata, own);
         if (!all && !metadata.hasController) return coordinators.askForGroups();
-        if (subject == null) return ProbeClients.notAsked("group join", metadata.absence("there is no topic"));
+        if (subject == null) {
+            return ProbeClients.notAsked("group join", metadata.absence(ProbeDetail.Simple.NO_TOPIC));
+        }
+
         return askIfHarmless("group join", ProbeMetadata.GROUPS, admin -> {
             joining = true;
             return coordinators.join(subject);
@@ -294,9 +301,10 @@ public class Probe {
      */
     private Future<List<ProbeAnswer>> askIfHarmless(String question, String internal, ProbeClients.Question body) {
         if (metadata.has(internal) || all && metadata.hasController) return clients.ask(question, body);
-        String why = metadata.hasController
+        ProbeDetail why = metadata.hasController
                 ? ProbeCoordinators.noTopicYet(internal)
-                : internal + " does not exist, and would be made later";
+                : ProbeDetail.of(
+                        internal + " does not exist, and would be made later", "table.would-create-later", internal);
         return ProbeClients.notAsked(question, metadata.absence(why));
     }
 

@@ -42,7 +42,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
         }
     }
 
-    static ProbeAnswer notAsked(String question, String why) {
+    static ProbeAnswer notAsked(String question, ProbeDetail why) {
         return new ProbeAnswer(question, NO_NODE, new Result(Outcome.NOT_ASKED, null, why), 0, Offsets.NONE);
     }
 

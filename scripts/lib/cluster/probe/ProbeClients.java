@@ -42,7 +42,7 @@ final class ProbeClients {
         return pool.submit(task);
     }
 
-    static Future<List<ProbeAnswer>> notAsked(String question, String why) {
+    static Future<List<ProbeAnswer>> notAsked(String question, ProbeDetail why) {
         return CompletableFuture.completedFuture(List.of(ProbeAnswer.notAsked(question, why)));
     }
 

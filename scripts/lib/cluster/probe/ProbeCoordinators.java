@@ -31,8 +31,11 @@ final class ProbeCoordinators {
     }
 
     /** Returns why a question is not asked that would create an internal topic. */
-    static String noTopicYet(String internal) {
-        return "the cluster had none yet: asking makes the internal topic " + internal + " (--all)";
+    static ProbeDetail noTopicYet(String internal) {
+        return ProbeDetail.of(
+                "the cluster had none yet: asking makes the internal topic " + internal + " (--all)",
+                "table.would-create",
+                internal);
     }
 
     Future<List<ProbeAnswer>> askForGroups() {

@@ -7,7 +7,6 @@ import scripts.lib.core.cli.Messages;
 
 /** What one of the probe's checks has observed. */
 public sealed interface ProbeDetail {
-    String CLAUSE_SEPARATOR = "; ";
 
     /** Returns the text for events and piped tables. Programs may depend on it, so it must not change. */
     String stableText();
@@ -16,6 +15,18 @@ public sealed interface ProbeDetail {
 
     static String commas(Collection<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    /** Pairs a stable text with the message that says the same to a reader. */
+    static ProbeDetail of(String stableText, String key, Object... arguments) {
+        return new Translated(stableText, key, List.of(arguments));
+    }
+
+    record Translated(String stableText, String key, List<Object> arguments) implements ProbeDetail {
+        @Override
+        public String describe(Messages messages) {
+            return messages.text(key, arguments.toArray());
+        }
     }
 
     /** A text that has no translation, such as a broker's error message. */
@@ -28,24 +39,26 @@ public sealed interface ProbeDetail {
 
     /** An observation without figures. */
     enum Simple implements ProbeDetail {
-        NONE(""),
+        NONE("", ""),
         NO_RESPONSE("no answer", "table.no-response"),
         VALIDATED("validated only", "table.validated"),
         CREATED("and deleted at the end", "table.deleted"),
-        SENT("sent; nothing is confirmed", "table.sent", "table.unconfirmed"),
+        SENT("sent; nothing is confirmed", "table.sent"),
+        NO_TOPIC("there is no topic", "table.no-topic"),
+        NO_OWN_TOPIC("no topic of its own could be created; --topic names one", "table.no-own-topic"),
+        NOT_DESCRIBED("the cluster did not describe its topics", "table.not-described"),
+        ELECTED("after an election", "table.elected"),
         READ("up to the high watermark", "table.read"),
         COMMITTED("one record, committed", "table.committed"),
         COMMITTED_EMPTY("an empty one", "table.empty"),
-        RESPONDS("answers; whether it can commit, --all asks", "table.responds", "table.needs-all");
+        RESPONDS("answers; whether it can commit, --all asks", "table.responds");
 
         private final String stableText;
+        private final String key;
 
-        @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
-        private final List<String> keys;
-
-        Simple(String stableText, String... keys) {
+        Simple(String stableText, String key) {
             this.stableText = stableText;
-            this.keys = List.of(keys);
+            this.key = key;
         }
 
         @Override
@@ -55,7 +68,7 @@ public sealed interface ProbeDetail {
 
         @Override
         public String describe(Messages messages) {
-            return keys.stream().map(messages::text).collect(Collectors.joining(CLAUSE_SEPARATOR));
+            return this == NONE ? "" : messages.text(key);
         }
     }
 
@@ -69,10 +82,10 @@ public sealed interface ProbeDetail {
 
         @Override
         public String describe(Messages messages) {
-            String brokers = messages.text("table.brokers", commas(listed));
+            String brokers = messages.text("table.brokers", commas(listed), listed.size());
             return silent.isEmpty()
                     ? brokers
-                    : brokers + CLAUSE_SEPARATOR + messages.text("table.silent", commas(silent));
+                    : brokers + " " + messages.text("table.silent", commas(silent), silent.size());
         }
     }
 
@@ -93,13 +106,10 @@ public sealed interface ProbeDetail {
 
         @Override
         public String describe(Messages messages) {
-            if (onSilentNodes == 0) {
-                return messages.text(
-                        isStale ? "table.stale-replicas" : "table.replicas", topicCount(), inSync, replicas);
-            }
-            return messages.text("table.replicas", topicCount(), inSync, replicas)
-                    + CLAUSE_SEPARATOR
-                    + messages.text(isStale ? "table.stale-silent-replicas" : "table.silent-replicas", onSilentNodes);
+            return messages.text("table.replicas", describedTopics, inSync, replicas)
+                    + (onSilentNodes == 0 ? "" : " " + messages.text("table.silent-replicas", onSilentNodes))
+                    + (isStale ? " " + messages.text("table.stale") : "")
+                    + (describedTopics < topics ? " " + messages.text("table.more-topics", topics) : "");
         }
 
         private String topicCount() {

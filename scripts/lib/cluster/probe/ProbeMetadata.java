@@ -106,8 +106,8 @@ final class ProbeMetadata {
     }
 
     /** Returns why a topic is not there; whether it is may be unknown. */
-    String absence(String reason) {
-        return topicsDescribed ? reason : "the cluster did not describe its topics";
+    ProbeDetail absence(ProbeDetail reason) {
+        return topicsDescribed ? reason : ProbeDetail.Simple.NOT_DESCRIBED;
     }
 
     TopicDescription topic(String name) {
@@ -173,7 +173,7 @@ final class ProbeMetadata {
             Thread.sleep(50);
             topics.putAll(describe(admin, List.of(name)));
         }
-        return new ProbeDetail.Verbatim("after an election");
+        return ProbeDetail.Simple.ELECTED;
     }
 
     private static Map<String, TopicDescription> describe(Admin admin, List<String> names) throws Exception {

@@ -144,8 +144,11 @@ final class ProbeRecords {
                 awaitHighWatermark(admin, acked);
                 long end = readToEnd(consumer);
                 return end < highWatermark
-                        ? new ProbeDetail.Verbatim(
-                                "up to " + end + ", where an open transaction is, of " + highWatermark)
+                        ? ProbeDetail.of(
+                                "up to " + end + ", where an open transaction is, of " + highWatermark,
+                                "table.open-transaction",
+                                end,
+                                highWatermark)
                         : ProbeDetail.Simple.READ;
             } finally {
                 consumer.close(CloseOptions.timeout(Duration.ofMillis(300)));

@@ -86,6 +86,6 @@ public final class ProbeTable {
         return details.stream()
                 .map(detail -> messages.map(detail::describe).orElseGet(detail::stableText))
                 .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining(ProbeDetail.CLAUSE_SEPARATOR));
+                .collect(Collectors.joining(messages.isPresent() ? " " : "; "));
     }
 }

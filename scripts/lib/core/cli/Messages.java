@@ -33,12 +33,18 @@ public final class Messages {
         locale = LANGUAGES.get(language);
     }
 
-    /** Reads the texts of one or several bundles. Throws an Exit when they are not translated into the language. */
-    public static Messages of(String language, String... bundles) {
+    /** Throws an Exit if the texts aren't translated into the language. */
+    public static void requireLanguage(String language) {
         if (!LANGUAGES.containsKey(language)) {
             String known = String.join(" or ", LANGUAGES.keySet());
             throw new Cli.Exit(2, "'" + language + "' is not a supported language. Use --lang " + known + ".");
         }
+    }
+
+    /** Reads the texts of one or several bundles. Throws an Exit when they are not translated into the language. */
+    public static Messages of(String language, String... bundles) {
+        requireLanguage(language);
+
         Messages messages = new Messages(language);
         for (String name : bundles) {
             ResourceBundle bundle = ResourceBundle.getBundle(

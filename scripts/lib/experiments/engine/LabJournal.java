@@ -40,6 +40,10 @@ public class LabJournal implements Closeable {
         public String question = "";
 
         public final List<String> lines = new ArrayList<>();
+
+        /** Maps the rows that were printed for programs to the same rows for readers. */
+        private final Map<String, String> readableRows = new HashMap<>();
+
         public String meaning = "";
 
         /** If the meaning contains a text from the scenario, this is the meaning without that text. */
@@ -55,6 +59,12 @@ public class LabJournal implements Closeable {
         Step(String title, String command) {
             this.title = title;
             this.command = command;
+        }
+
+        public List<String> notebookLines() {
+            return lines.stream()
+                    .map(line -> readableRows.getOrDefault(line, line))
+                    .toList();
         }
     }
 
@@ -95,7 +105,7 @@ public class LabJournal implements Closeable {
     private boolean isHidden;
     private boolean isStdoutReserved;
     private boolean isMuted;
-    private boolean isBrief;
+    private boolean isOnTerminal;
 
     /** @param failed gets why an event could not be written: what is computed from the events would lack it */
     public LabJournal(Cli.Common common, Messages words, Writer events, Consumer<IOException> failed) {
@@ -152,13 +162,13 @@ public class LabJournal implements Closeable {
         isMuted = true;
     }
 
-    /** Prints no {@link #detail}s from now on. The notebook still gets them. */
-    public void beBrief() {
-        isBrief = true;
+    /** A terminal gets readable tables, and gets the {@link #detail}s only with -v. The notebook always gets both. */
+    public void useTerminal() {
+        isOnTerminal = true;
     }
 
-    public boolean isBrief() {
-        return isBrief;
+    private boolean isBrief() {
+        return isOnTerminal && !common.verbose;
     }
 
     private synchronized void print(String text) {
@@ -242,16 +252,25 @@ public class LabJournal implements Closeable {
 
     /** Adds a line that a brief run doesn't print, such as the row of a table. */
     public void detail(String line) {
-        if (isBrief) {
+        if (isBrief()) {
             step().lines.add(line);
         } else {
             line(line);
         }
     }
 
+    /** Adds a table as details. Programs may parse a pipe, so it gets the stable rows, and the notebook the others. */
+    public void table(List<String> stable, List<String> readable) {
+        List<String> printed = isOnTerminal ? readable : stable;
+        for (int row = 0; row < printed.size(); row++) {
+            step().readableRows.put(printed.get(row), readable.get(row));
+            detail(printed.get(row));
+        }
+    }
+
     /** Prints a line in place of the details that a brief run has left out. */
     public void summarize(String line) {
-        if (isBrief) {
+        if (isBrief()) {
             print("   " + Cli.printable(line));
         }
     }

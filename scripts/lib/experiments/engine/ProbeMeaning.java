@@ -61,11 +61,9 @@ public final class ProbeMeaning {
         return String.join(" ", sentences);
     }
 
-    /** Says how many checks worked, and which ones didn't. */
+    /** A failure is the lesson of its step, so only a probe without one gets a shorter text. */
     String summary() {
-        return failed.isEmpty()
-                ? whenAllAnswered().get(0)
-                : whenSomeFailed().stream().limit(2).collect(Collectors.joining(" "));
+        return failed.isEmpty() ? whenAllAnswered().get(0) : text();
     }
 
     private List<String> whenAllAnswered() {

@@ -47,10 +47,8 @@ final class ScenarioProbe {
         List<ProbeAnswer> answers = new Probe(common, topic.get(), timeout(), !cluster.isExternal()).run();
 
         expectations.onProbe(answers);
-        boolean isForPeople = journal.isBrief() || !journal.words.language.equals("en");
-        List<String> table =
-                isForPeople ? ProbeTable.lines(answers, journal.words.language) : ProbeTable.lines(answers);
-        table.forEach(journal::detail);
+        List<String> readable = ProbeTable.lines(answers, journal.words.language);
+        journal.table(journal.words.language.equals("en") ? ProbeTable.lines(answers) : readable, readable);
 
         ProbeMeaning meaning =
                 new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words);

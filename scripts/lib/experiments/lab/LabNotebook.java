@@ -84,7 +84,7 @@ public final class LabNotebook {
     private void step(int number, LabJournal.Step step) {
         heading("##", number + ". " + step.title);
         if (!step.question.isEmpty()) markdown("*" + Markdown.sentence(step.question) + "*");
-        parts.add(new NotebookPart.Command(step.command, step.lines));
+        parts.add(new NotebookPart.Command(step.command, step.notebookLines()));
         String took = words.text("notebook.took", LabJournal.seconds(step.took));
         say(step.complete ? (step.meaning + " " + took).strip() : words.text("notebook.not-ended"));
     }

@@ -266,8 +266,8 @@ public final class LabRun extends RecordedRun {
     private void prepareScreen() {
         screen = LabScreen.below(common, journal.words, choice.records);
         journal.listen(screen::seen);
-        if (screen.width() != TerminalWidth.NO_LIMIT && !common.verbose) {
-            journal.beBrief();
+        if (screen.width() != TerminalWidth.NO_LIMIT) {
+            journal.useTerminal();
         }
         expectSteps(journal.plan, scenario, choice.storedOptions);
 

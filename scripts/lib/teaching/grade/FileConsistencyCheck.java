@@ -153,7 +153,9 @@ final class FileConsistencyCheck {
     private void checkStepOutput(String fileName, StoredText notebook, List<Event> steps) {
         int missingLines = 0;
         for (int i = 0; i < steps.size(); i++) {
-            for (Object value : steps.get(i).list("lines")) {
+            // Before 0.5.0, the notebook had the same lines as stdout.
+            Event step = steps.get(i);
+            for (Object value : step.list(step.has("notebookLines") ? "notebookLines" : "lines")) {
                 String line = String.valueOf(value);
                 if (notebook.containsLine(line)) {
                     continue;

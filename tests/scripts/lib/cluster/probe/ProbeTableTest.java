@@ -18,23 +18,30 @@ class ProbeTableTest {
     static Stream<Arguments> details() {
         return Stream.of(
                 arguments(
+                        ProbeCoordinators.noTopicYet("__consumer_offsets"),
+                        "the cluster had none yet: asking makes the internal topic __consumer_offsets (--all)",
+                        "This check would create the internal topic __consumer_offsets. Add --all to run it."),
+                arguments(
                         new ProbeDetail.Brokers(List.of(1, 2), List.of(2)),
                         "brokers 1,2; of these 2 in fact silent",
-                        "the metadata lists brokers 1,2; no response from 2"),
+                        "The metadata lists brokers 1,2. Broker 2 doesn't respond."),
                 arguments(
                         new ProbeDetail.Replicas(500, 600, 8, 9, 0, true),
                         "500 of 600 topics, in-sync replicas 8 of 9: frozen metadata",
-                        "500 of 600 topics, 8 of 9 replicas in sync (stale metadata)"),
+                        "In 500 topics, 8 of 9 replicas are listed as in sync. Without a controller, this metadata"
+                                + " can't be updated. The cluster has 600 topics in all."),
                 arguments(
                         new ProbeDetail.Replicas(5, 5, 8, 9, 3, false),
                         "5 topics, in-sync replicas 8 of 9; of these 3 on silent nodes",
-                        "5 topics, 8 of 9 replicas in sync; 3 of them are on nodes that don't respond"),
+                        "In 5 topics, 8 of 9 replicas are listed as in sync. Nodes that don't respond hold 3 of them."),
                 arguments(
                         new ProbeDetail.Quorum(1, 4, 2, 3),
                         "active controller 1, epoch 4, 2 of 3 voters follow",
-                        "active controller 1, epoch 4, 2 of 3 voters in contact"),
+                        "Node 1 is the active controller in epoch 4, with 2 of 3 voters in contact."),
                 arguments(
-                        ProbeDetail.Simple.SENT, "sent; nothing is confirmed", "sent; acks=0 gets no acknowledgement"));
+                        ProbeDetail.Simple.SENT,
+                        "sent; nothing is confirmed",
+                        "The record was sent, but acks=0 doesn't confirm its arrival."));
     }
 
     @ParameterizedTest

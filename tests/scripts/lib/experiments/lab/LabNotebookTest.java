@@ -22,6 +22,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -69,6 +71,27 @@ class LabNotebookTest {
         String prose = notebook.replaceAll("(?ms)^(```+).*?^\\1", "").replaceAll("(?<!\\\\)`[^`]+`", "");
         assertTrue(prose.contains("\\[click") && !prose.matches("(?s).*(<b>|[^\\\\]\\[click).*"), prose);
         assertTrue(notebook.contains("It is in `test_topic`, and in __consumer_offsets. x"), notebook);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, stable row", "true, readable row"})
+    void theNotebookHasTheReadableTableWhateverWasPrinted(boolean isTerminal, String printed) throws Exception {
+        StringWriter out = new StringWriter();
+        Cli.Common common = new Cli.Common();
+        common.out = new PrintWriter(out);
+        common.verbose = true;
+        LabJournal journal = new LabJournal(common, EN, Writer.nullWriter(), e -> {});
+        if (isTerminal) {
+            journal.useTerminal();
+        }
+
+        journal.begin("Probe", "probe");
+        journal.table(List.of("stable row"), List.of("readable row"));
+
+        var head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
+        String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
+        assertTrue(notebook.contains("readable row") && !notebook.contains("stable row"), notebook);
+        assertTrue(out.toString().endsWith("$ probe\n   " + printed + "\n"), out.toString());
     }
 
     @Test

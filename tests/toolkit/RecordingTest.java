@@ -15,10 +15,10 @@ import support.Recording;
 /** Tests the tool that makes the README's animation. */
 class RecordingTest {
     @Test
-    void showsEachLineAtItsTimeWithoutSplittingWords() throws Exception {
-        String words = "word ".repeat(23) + "word";
-        String svg = Recording.toSvg(
-                List.of(new Recording.Line(0, "a < b & c"), new Recording.Line(18, words + " another")));
+    void showsEachScreenAtItsTime() throws Exception {
+        String svg = Recording.toSvg(List.of(
+                new Recording.Screen(0, List.of("a < b & c")),
+                new Recording.Screen(12, List.of("  indented", "", "another"))));
 
         NodeList texts = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -28,7 +28,7 @@ class RecordingTest {
                 .mapToObj(index -> texts.item(index).getTextContent())
                 .toList();
 
-        assertEquals(List.of("a < b & c", words, "another"), rows);
+        assertEquals(List.of("a < b & c", "  indented", "another"), rows);
         assertTrue(svg.contains("scroll 12.0s") && svg.contains("\n50.000% { transform"), svg);
     }
 }

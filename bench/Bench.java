@@ -2,7 +2,7 @@
 //JAVA 17+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
-//SOURCES EventDelay.java LargeCluster.java MaskingCost.java
+//SOURCES CatalogStart.java EventDelay.java LargeCluster.java MaskingCost.java
 //SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
@@ -37,7 +37,8 @@ import scripts.lib.core.cli.ConnectionOptions;
  * until three brokers are registered and unfenced.
  *
  * <p>{@code command}: the first answer of each step, as a whole command, against {@code java -cp ...} with Apache's
- * tool of that purpose, and {@code kcat -L}. It needs kcat.
+ * tool of that purpose, and {@code kcat -L}. It starts each step through the launcher and through the catalog, and
+ * needs kcat.
  *
  * <p>{@code perf}: the JVM of {@code perf} against that of Apache's ProducerPerformance with the heap and GC options of
  * its script and the same kafka-clients, both with the original lab's 1,000,000 records of 1000 bytes: records/s as
@@ -249,14 +250,25 @@ class Bench implements Callable<Integer> {
         String load = apache + "ProducerPerformance --topic bench --num-records 1 --record-size 100 --throughput -1"
                 + " --producer-props bootstrap.servers=" + Cli.Common.LAB_NODES;
         String kcat = "kcat -L -b " + Cli.Common.LAB_NODES;
+        var baselines = List.of(
+                Map.entry("find-controller", quorum),
+                Map.entry("create-topic bench --if-not-exists", topics + " --create --if-not-exists --topic bench"),
+                Map.entry("watch-isr --once", topics + " --describe"),
+                Map.entry("kill-node controller --dry-run", topics + " --describe"),
+                Map.entry("perf --topic bench --num-records 1 --record-size 100 --throughput -1", load),
+                Map.entry("resilient-producer --topic bench --count 1", load));
+
+        CatalogStart catalog = new CatalogStart(commands);
         startOurs();
-        compare("find-controller", quorum);
+        for (var pair : baselines) {
+            compare(pair.getKey(), pair.getValue());
+            compare(
+                    pair.getKey() + ", through the catalog",
+                    () -> commands.time(catalog.lineFor(pair.getKey())),
+                    "the same tool",
+                    () -> commands.time(pair.getValue()));
+        }
         compare("find-controller", kcat);
-        compare("create-topic bench --if-not-exists", topics + " --create --if-not-exists --topic bench");
-        compare("watch-isr --once", topics + " --describe");
-        compare("kill-node controller --dry-run", topics + " --describe");
-        compare("perf --topic bench --num-records 1 --record-size 100 --throughput -1", load);
-        compare("resilient-producer --topic bench --count 1", load);
     }
 
     private void compare(String ours, String theirs) throws Exception {

@@ -1435,10 +1435,11 @@ public class KillNode implements Callable<Integer> {
             requireUsableData();
             requireFreePorts();
 
-            // Without setsid, as on macOS, the node stays in this process group, so it has to ignore Ctrl-C.
+            // Without setsid, as on macOS, the node stays in this process group, and gets its signals.
             List<?> words = (List<?>) fields.get("command");
             List<String> command = words.stream().map(Object::toString).toList();
-            Process process = launch(OperatingSystem.ignoringCtrlC(command), new File((String) fields.get("log")));
+            Process process =
+                    launch(OperatingSystem.ignoringTerminalSignals(command), new File((String) fields.get("log")));
             fields.put("pid", process.pid());
             fields.put("started", Instant.now().toString());
             fields.putAll(identity(process.toHandle()));
@@ -4998,7 +4999,15 @@ public class KillNode implements Callable<Integer> {
                 return new Exit(
                         USAGE, REJECTED + "the JAAS setting sasl.jaas.config is malformed. Write it as: " + example);
             }
-            return new Exit(USAGE, REJECTED + describe(e) + ".");
+
+            // Kafka allows OAuth addresses, key files and some login modules only through a system property.
+            String problem = describe(e).replaceFirst("\\.?$", ".");
+            Matcher property =
+                    Pattern.compile("(?i)system property '([\\w.]+)'").matcher(problem);
+            if (property.find()) {
+                problem += " KAFKA_OPTS has no effect here, so set JAVA_TOOL_OPTIONS=-D" + property.group(1) + "=VALUE";
+            }
+            return new Exit(USAGE, REJECTED + problem);
         }
 
         public static String notWritten(String file, IOException e) {
@@ -6032,7 +6041,8 @@ public class KillNode implements Callable<Integer> {
                 return signal.equals("KILL") ? process.destroyForcibly() : signal.equals("CONT");
             }
 
-            ProcessBuilder kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()));
+            // Every shell has kill built in, whereas a minimal system lacks the program.
+            ProcessBuilder kill = new ProcessBuilder(inShell("kill -" + signal + " " + process.pid()));
             return kill.start().onExit().join().exitValue() == 0;
         }
 
@@ -6065,12 +6075,14 @@ public class KillNode implements Callable<Integer> {
             return IS_WINDOWS ? List.of("cmd.exe", "/d", "/s", "/c", '"' + line + '"') : List.of("sh", "-c", line);
         }
 
-        /** Returns a command that runs the given one so that Ctrl-C in this terminal doesn't stop it. */
-        public static List<String> ignoringCtrlC(List<String> command) {
+        /**
+         * Returns a command that runs the given one so that it survives Ctrl-C, and the end of this terminal or script.
+         */
+        public static List<String> ignoringTerminalSignals(List<String> command) {
             // On Windows, Java gives a process its own console if the process inherits none of the standard streams.
             List<String> wrapped = new ArrayList<>();
             if (!IS_WINDOWS) {
-                wrapped.addAll(List.of("sh", "-c", "trap '' INT; exec \"$@\"", "node"));
+                wrapped.addAll(List.of("sh", "-c", "trap '' INT HUP; exec \"$@\"", "node"));
             }
             wrapped.addAll(command);
             return wrapped;
@@ -6126,7 +6138,7 @@ public class KillNode implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.4.0";
+        public static final String VERSION = "0.5.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
@@ -6536,6 +6548,10 @@ public class KillNode implements Callable<Integer> {
 
         private static final int MAX_SUGGESTIONS = 3;
 
+        /** Kafka's protocol classes take as long to load as the options take to parse, so another core loads them. */
+        private final CompletableFuture<Void> protocolClasses =
+                CompletableFuture.runAsync(ApiKeys::values, Daemons.NEW_THREAD);
+
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
@@ -6617,6 +6633,9 @@ public class KillNode implements Callable<Integer> {
         }
 
         private int execute(CommandLine.ParseResult parsed) {
+            // Two threads that initialize the same classes can deadlock.
+            protocolClasses.join();
+
             String logLevel = output.verbose ? "info" : "off";
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
             collectSecrets(parsed);

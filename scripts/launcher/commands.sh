@@ -6,6 +6,7 @@ kl_alias=''        # The kraft-lab command to run. It is empty if the arguments 
 kl_ref=''          # The name under which JBang finds that command.
 kl_unknown_word='' # The first argument, if it is neither our command, nor a file, nor one of the user's aliases.
 kl_suggestions=()  # Our commands that resemble that word.
+kl_qualified=()    # The result of qualify_command_after_options.
 
 # In a catalog, this pattern follows an alias's name. It captures the fields of the alias.
 kl_alias_fields='[[:space:]]*:[[:space:]]*[{]([^{}]*"script-ref"[^{}]*)'
@@ -137,6 +138,28 @@ select_command() {
   kl_ref=$1@$kl_repo
   # JBang can't parse a catalog path that contains an @. The plain name works, but only inside the repository.
   [[ $kl_repo != *@* ]] || kl_ref=$1
+}
+
+# Succeeds if options of JBang precede one of our commands, as in '--deps GAV health'. It then sets kl_qualified to the
+# same arguments with the command's catalog, without which JBang finds the command only inside the repository.
+qualify_command_after_options() {
+  kl_qualified=()
+  [[ $1 == -* && $kl_repo != *@* ]] || return 1
+
+  while [[ $1 == -* ]]; do
+    case $1 in
+      --deps | --repos | --cp | --class-path | -j | --java | -D | -R | --runtime-option | --java-options)
+        kl_qualified+=("$1")
+        shift ;;
+    esac
+    kl_qualified+=("$1")
+    shift
+  done
+
+  has_alias "$kl_catalog" "$1" || return 1
+  kl_qualified+=("$1@$kl_repo")
+  shift
+  kl_qualified+=("$@")
 }
 
 # The development commands take long to build, so their help is stored as text. Succeeds if the arguments ask for it.

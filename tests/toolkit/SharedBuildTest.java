@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import support.JBangJar;
 import support.Repository;
 
 /** Tests that the launcher builds all commands at once, and then starts each of them as its alias says. */
@@ -31,7 +32,7 @@ class SharedBuildTest extends LauncherFixture {
 
     @Test
     void oneBuildServesEveryCommandUntilAnyFileChanges() throws Exception {
-        Path clone = cloneWithTwoCommands();
+        Path clone = cloneWithTwoCommands("two commands");
         String launcher = clone.resolve("jbang").toString();
         Path library = Files.createDirectories(clone.resolve("scripts/lib/area/package"));
 
@@ -88,6 +89,17 @@ class SharedBuildTest extends LauncherFixture {
     }
 
     @Test
+    void optionsOfJBangMayPrecedeACommandOutsideTheClone() throws Exception {
+        Path clone = cloneWithTwoCommands("with options");
+        String launcher = clone.resolve("jbang").toString();
+        String library = JBangJar.find().toString();
+
+        Ended ended = run(Map.of(), "", launcher, "--offline", "--class-path", library, "second", "first");
+
+        assertEquals("set [from the alias, first]", ended.out(), ended.err());
+    }
+
+    @Test
     void theDevelopmentCommandsPrintTheirHelpWithoutJava() throws Exception {
         for (String command : List.of("test", "format")) {
             String launcher = Repository.ROOT.resolve("jbang").toString();
@@ -98,8 +110,8 @@ class SharedBuildTest extends LauncherFixture {
         }
     }
 
-    private static Path cloneWithTwoCommands() throws Exception {
-        Path clone = temp.resolve("two commands");
+    private static Path cloneWithTwoCommands(String name) throws Exception {
+        Path clone = temp.resolve(name);
         copyLauncherTo(clone);
         Files.writeString(clone.resolve("jbang-catalog.json"), TWO_COMMANDS);
 

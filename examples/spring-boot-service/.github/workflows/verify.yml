@@ -22,7 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       # The cache holds Maven's downloads and kraft-lab.jar. Its key is a hash of pom.xml, which pins the version.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17

@@ -7,6 +7,8 @@ import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.IntSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.*;
 
@@ -49,7 +51,14 @@ public final class Failures {
             return new Exit(
                     USAGE, REJECTED + "the JAAS setting sasl.jaas.config is malformed. Write it as: " + example);
         }
-        return new Exit(USAGE, REJECTED + describe(e) + ".");
+
+        // Kafka allows OAuth addresses, key files and some login modules only through a system property.
+        String problem = describe(e).replaceFirst("\\.?$", ".");
+        Matcher property = Pattern.compile("(?i)system property '([\\w.]+)'").matcher(problem);
+        if (property.find()) {
+            problem += " KAFKA_OPTS has no effect here, so set JAVA_TOOL_OPTIONS=-D" + property.group(1) + "=VALUE";
+        }
+        return new Exit(USAGE, REJECTED + problem);
     }
 
     public static String notWritten(String file, IOException e) {

@@ -52,7 +52,8 @@ public final class OperatingSystem {
             return signal.equals("KILL") ? process.destroyForcibly() : signal.equals("CONT");
         }
 
-        ProcessBuilder kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()));
+        // Every shell has kill built in, whereas a minimal system lacks the program.
+        ProcessBuilder kill = new ProcessBuilder(inShell("kill -" + signal + " " + process.pid()));
         return kill.start().onExit().join().exitValue() == 0;
     }
 
@@ -85,12 +86,14 @@ public final class OperatingSystem {
         return IS_WINDOWS ? List.of("cmd.exe", "/d", "/s", "/c", '"' + line + '"') : List.of("sh", "-c", line);
     }
 
-    /** Returns a command that runs the given one so that Ctrl-C in this terminal doesn't stop it. */
-    public static List<String> ignoringCtrlC(List<String> command) {
+    /**
+     * Returns a command that runs the given one so that it survives Ctrl-C, and the end of this terminal or script.
+     */
+    public static List<String> ignoringTerminalSignals(List<String> command) {
         // On Windows, Java gives a process its own console if the process inherits none of the standard streams.
         List<String> wrapped = new ArrayList<>();
         if (!IS_WINDOWS) {
-            wrapped.addAll(List.of("sh", "-c", "trap '' INT; exec \"$@\"", "node"));
+            wrapped.addAll(List.of("sh", "-c", "trap '' INT HUP; exec \"$@\"", "node"));
         }
         wrapped.addAll(command);
         return wrapped;

@@ -229,8 +229,9 @@ public final class LocalProcess {
                     .toHandle();
         }
 
+        // Without setsid, the process gets its group's signals, such as SIGHUP if a script ends with a paused member.
         List<String> shell =
-                new ArrayList<>(List.of("sh", "-c", "trap '' INT; \"$@\" < /dev/null >> \"$0\" 2>&1 & echo $!"));
+                new ArrayList<>(List.of("sh", "-c", "trap '' INT HUP; \"$@\" < /dev/null >> \"$0\" 2>&1 & echo $!"));
         shell.add(output.toString());
         shell.addAll(command);
         Process started = new ProcessBuilder(shell)

@@ -2959,10 +2959,8 @@ public class ResilientProducer implements Callable<Integer> {
 
             // Kafka allows OAuth addresses, key files and some login modules only through a system property.
             String problem = describe(e).replaceFirst("\\.?$", ".");
-            Matcher property =
-                    Pattern.compile("(?i)system property '([\\w.]+)'").matcher(problem);
-            if (property.find()) {
-                problem += " KAFKA_OPTS has no effect here, so set JAVA_TOOL_OPTIONS=-D" + property.group(1) + "=VALUE";
+            if (problem.toLowerCase(Locale.ROOT).contains("system property")) {
+                problem += " KAFKA_OPTS has no effect here, so set the property as in JAVA_TOOL_OPTIONS=-DNAME=VALUE.";
             }
             return new Exit(USAGE, REJECTED + problem);
         }
@@ -4153,10 +4151,6 @@ public class ResilientProducer implements Callable<Integer> {
 
         private static final int MAX_SUGGESTIONS = 3;
 
-        /** Kafka's protocol classes take as long to load as the options take to parse, so another core loads them. */
-        private final CompletableFuture<Void> protocolClasses =
-                CompletableFuture.runAsync(ApiKeys::values, Daemons.NEW_THREAD);
-
         public final CommandLine commandLine;
         private final Output output;
         private final ConnectionOptions connection;
@@ -4227,9 +4221,6 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private int execute(CommandLine.ParseResult parsed) {
-            // Two threads that initialize the same classes can deadlock.
-            protocolClasses.join();
-
             String logLevel = output.verbose ? "info" : "off";
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
             collectSecrets(parsed);

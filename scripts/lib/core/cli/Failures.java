@@ -7,8 +7,6 @@ import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.IntSupplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.*;
 
@@ -54,9 +52,8 @@ public final class Failures {
 
         // Kafka allows OAuth addresses, key files and some login modules only through a system property.
         String problem = describe(e).replaceFirst("\\.?$", ".");
-        Matcher property = Pattern.compile("(?i)system property '([\\w.]+)'").matcher(problem);
-        if (property.find()) {
-            problem += " KAFKA_OPTS has no effect here, so set JAVA_TOOL_OPTIONS=-D" + property.group(1) + "=VALUE";
+        if (problem.toLowerCase(Locale.ROOT).contains("system property")) {
+            problem += " KAFKA_OPTS has no effect here, so set the property as in JAVA_TOOL_OPTIONS=-DNAME=VALUE.";
         }
         return new Exit(USAGE, REJECTED + problem);
     }

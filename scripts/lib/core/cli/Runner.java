@@ -9,7 +9,6 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.*;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
 
@@ -18,10 +17,6 @@ public final class Runner {
     public static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int MAX_SUGGESTIONS = 3;
-
-    /** Kafka's protocol classes take as long to load as the options take to parse, so another core loads them. */
-    private final CompletableFuture<Void> protocolClasses =
-            CompletableFuture.runAsync(ApiKeys::values, Daemons.NEW_THREAD);
 
     public final CommandLine commandLine;
     private final Output output;
@@ -103,9 +98,6 @@ public final class Runner {
     }
 
     private int execute(CommandLine.ParseResult parsed) {
-        // Two threads that initialize the same classes can deadlock.
-        protocolClasses.join();
-
         String logLevel = output.verbose ? "info" : "off";
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", logLevel);
         collectSecrets(parsed);

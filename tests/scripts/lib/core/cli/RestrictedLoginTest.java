@@ -32,7 +32,7 @@ class RestrictedLoginTest {
     @Test
     void theErrorSaysHowToAllowALoginModule() throws Exception {
         assertAdvises(
-                "org.apache.kafka.disallowed.login.modules",
+                "org.apache.kafka.allowed.login.modules",
                 "sasl.mechanism=PLAIN",
                 "sasl.jaas.config=com.sun.security.auth.module.JndiLoginModule required;");
     }
@@ -45,7 +45,8 @@ class RestrictedLoginTest {
             TestCluster.Run run = TestCluster.run(
                     FindController::run, "-b", brokers.address(), "--command-config", config.toString());
 
-            assertTrue(run.exits(Cli.USAGE).err().contains("JAVA_TOOL_OPTIONS=-D" + property + "=VALUE"), run.err());
+            assertTrue(run.exits(Cli.USAGE).err().contains(property), run.err());
+            assertTrue(run.err().contains("JAVA_TOOL_OPTIONS=-D"), run.err());
         }
     }
 }

@@ -1,11 +1,14 @@
 # The lab's cluster in Docker: three combined broker and controller nodes with the names, ids, client ports and settings
-# of the embedded one (./jbang cluster), so that all scripts work on either. From the repository's folder:
+# of the embedded one (./jbang cluster), so that all scripts work on either. Run it from the repository's root.
 # The official images are untested. The tests use an image built from Kafka's jars.
 #
-#   docker compose -f compose/compose.yaml up -d --wait                 # three healthy nodes
-#   KRAFT_LAB_TIMEOUTS=fast docker compose -f compose/compose.yaml up -d --wait   # with shorter outages
-#   docker compose -f compose/compose.yaml --profile ui up -d --wait    # with web UIs: localhost:8080, localhost:8082
-#   docker compose -f compose/compose.yaml --profile ui down -t 5       # end it; with -v, delete the data as well
+# These commands start the nodes with Kafka's timeouts, with shorter outages, or with web UIs on ports 8080 and 8082:
+#   docker compose -f compose/compose.yaml up -d --wait
+#   KRAFT_LAB_TIMEOUTS=fast docker compose -f compose/compose.yaml up -d --wait
+#   docker compose -f compose/compose.yaml --profile ui up -d --wait
+#
+# This command removes the containers. With -v, it also deletes their data:
+#   docker compose -f compose/compose.yaml --profile ui down -t 5
 #
 # The last nodes of a "down" have no quorum left for a controlled shutdown, and would wait out their grace period of
 # 30 s: hence -t 5. "up" also starts nodes that you have killed, even where it names a UI only: to bring back one node,

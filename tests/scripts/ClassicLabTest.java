@@ -120,11 +120,13 @@ class ClassicLabTest {
                 "## Impact of each fault by recovery phase",
                 "| 1 | kill node ",
                 "| 2 | kill node ",
-                "but the response is stale (\"frozen metadata\"",
+                "but the response is stale.",
+                "The metadata lists brokers 1,2,3.",
                 "but consumers can read only offsets below the high watermark",
                 "on any node: metadata quorum, ")) {
             assertTrue(notebook.contains(text), text + " in " + notebook);
         }
+        assertTrue(lab.run().out().contains(" in fact silent"), "A pipe must get the released table.");
     }
 
     @Test

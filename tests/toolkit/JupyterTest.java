@@ -141,7 +141,10 @@ class JupyterTest {
 
     @Test
     void bothLanguagesHaveTheSameCode() throws Exception {
-        assertEquals(cellSources(ENGLISH, "code"), cellSources(RUSSIAN, "code"));
+        List<String> translated = cellSources(ENGLISH, "code").stream()
+                .map(cell -> cell.replace("--lang en", "--lang ru"))
+                .toList();
+        assertEquals(translated, cellSources(RUSSIAN, "code"));
         assertEquals(headings(ENGLISH), headings(RUSSIAN), "section numbers must match");
 
         String code = "" + cellSources(MYSTERY, "code");

@@ -207,9 +207,10 @@ public class Probe {
     }
 
     private List<Future<List<ProbeAnswer>>> notWritable() {
+        String key = metadata.topicsDescribed ? "table.cannot-create" : "table.not-described";
         ProbeDetail why = topic == null
                 ? ProbeDetail.Simple.NO_OWN_TOPIC
-                : ProbeDetail.of(absence() + ", and none can be created", "table.cannot-create", topic);
+                : ProbeDetail.of(absence() + ", and none can be created", key, topic);
         return Stream.of("produce acks=0", "produce acks=1", "produce acks=all", "read committed")
                 .map(question -> ProbeClients.notAsked(question, why))
                 .toList();

@@ -30,7 +30,7 @@ final class ProbeMetadata {
     private volatile List<Integer> brokers = List.of();
     private volatile Set<String> names = Set.of();
     private volatile Map<String, TopicDescription> topics = new ConcurrentSkipListMap<>();
-    private volatile boolean topicsDescribed;
+    volatile boolean topicsDescribed;
     volatile boolean hasController;
 
     ProbeMetadata(Duration timeout, Clients clients, RoundTrip roundTrip) {

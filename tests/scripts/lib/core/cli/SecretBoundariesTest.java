@@ -80,10 +80,9 @@ class SecretBoundariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"123456789, 9 123456789 9", "hunter2x, 9hunter2x9"})
-    void digitsAroundAPasswordDoNotRevealIt(String password, String text) {
-        assertEquals(
-                text.replace(password, "***"), secrets("--password", password).hide(text));
+    @CsvSource({"123456789, 9123456789 123456789, 9123456789 ***", "hunter2x, 9hunter2x9, 9***9"})
+    void digitsAroundAPasswordDoNotRevealIt(String password, String text, String expected) {
+        assertEquals(expected, secrets("--password", password).hide(text));
     }
 
     @Test

@@ -427,7 +427,7 @@ class LabMessagesTest {
                 "3 of the 5 checks failed or timed out. These checks did not succeed on any node: metadata quorum,"
                         + " produce acks=all. According to the metadata, some partitions are still led by node 2, but"
                         + " requests to those partitions timed out. Describing topics still works and took 13 ms, but"
-                        + " the response is stale (\"frozen metadata\" in the table). The metadata hasn't changed"
+                        + " the response is stale. The metadata hasn't changed"
                         + " since the cluster last had an active controller. It shows 80 of 120 replicas as in sync,"
                         + " including 40 on unresponsive brokers. Partitions led by node 3 still accept a record with"
                         + " acks=1. The probe's record was acknowledged at offset 7, but consumers can read only"

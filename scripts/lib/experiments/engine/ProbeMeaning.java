@@ -62,8 +62,8 @@ public final class ProbeMeaning {
     }
 
     /** A failure is the lesson of its step, so only a probe without one gets a shorter text. */
-    String summary() {
-        return failed.isEmpty() ? whenAllAnswered().get(0) : text();
+    List<String> summary() {
+        return failed.isEmpty() ? whenAllAnswered().subList(0, 1) : whenSomeFailed();
     }
 
     private List<String> whenAllAnswered() {

@@ -52,7 +52,7 @@ final class ScenarioProbe {
 
         ProbeMeaning meaning =
                 new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words);
-        journal.summarize(meaning.summary());
+        meaning.summary().forEach(journal::summarize);
         return meaning.text();
     }
 

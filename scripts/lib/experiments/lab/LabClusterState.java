@@ -44,9 +44,9 @@ final class LabClusterState {
         findings = Messages.of(messages.language, "report-messages");
 
         for (String state : List.of("refuses", "silent-node", "fenced", "no-controller")) {
-            colorsByLabel.put(labelPattern(messages.text("screen." + state, ""), ""), RED);
+            colorsByLabel.put(labelPattern(messages.text("screen." + state, "", 0), ""), RED);
         }
-        colorsByLabel.put(labelPattern(messages.text("screen.up", ""), ""), GREEN);
+        colorsByLabel.put(labelPattern(messages.text("screen.up", "", 0), ""), GREEN);
         colorsByLabel.put(labelPattern(messages.text("screen.controller", 0, 0), NUMBER_REGEX), GREEN);
         colorsByLabel.put(labelPattern(messages.text("screen.frozen", ""), ""), YELLOW);
 
@@ -121,7 +121,10 @@ final class LabClusterState {
         idsByState.values().removeIf(List::isEmpty);
 
         return idsByState.entrySet().stream()
-                .map(entry -> messages.text("screen." + entry.getKey(), joinIds(entry.getValue())))
+                .map(entry -> messages.text(
+                        "screen." + entry.getKey(),
+                        joinIds(entry.getValue()),
+                        entry.getValue().size()))
                 .toList();
     }
 

@@ -296,7 +296,7 @@ public final class LabScreen {
     synchronized List<String> lines(int width) {
         long now = System.nanoTime();
         long inStep = stepTook < 0 && stepBegan > 0 ? now - stepBegan : Math.max(0, stepTook);
-        String time = " " + words.text("screen.time", inStep / 1e9, (now - began) / SECOND);
+        String time = " " + words.text("screen.time", inStep / 1e9, (now - began) / 1e9);
         List<String> lines = new ArrayList<>();
         lines.add("-".repeat(width));
         if (acks.isLate(now)) lines.add(words.text("screen.no-writes", acks.silence(now)));

@@ -33,7 +33,8 @@ class ProbeTableTest {
                 arguments(
                         new ProbeDetail.Replicas(5, 5, 8, 9, 3, false),
                         "5 topics, in-sync replicas 8 of 9; of these 3 on silent nodes",
-                        "In 5 topics, 8 of 9 replicas are listed as in sync. Nodes that don't respond hold 3 of them."),
+                        "In 5 topics, 8 of 9 replicas are listed as in sync. Nodes that don't respond hold 3 of the"
+                                + " in-sync ones."),
                 arguments(
                         new ProbeDetail.Quorum(1, 4, 2, 3),
                         "active controller 1, epoch 4, 2 of 3 voters follow",

@@ -391,9 +391,9 @@ class LabMessagesTest {
                 answer("produce acks=1", 3, ok, 21, ""),
                 answer("group join", -1, ok, 300, ""));
         assertEquals(
-                "All 3 checks succeeded. The slowest was `group join`, which took 300 ms. All partitions are now led"
-                        + " by nodes 2 and 3, and clients discover the new leaders automatically. The outage reduces"
-                        + " redundancy, but all client operations still work.",
+                "All 3 checks succeeded, counting each broker separately. The slowest was `group join`, which took 300"
+                        + " ms. All partitions are now led by nodes 2 and 3, and clients discover the new leaders"
+                        + " automatically. The outage reduces redundancy, but all client operations still work.",
                 meaning(well, EN));
         assertTrue(
                 meaning(well, RU)

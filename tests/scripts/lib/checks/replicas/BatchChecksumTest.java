@@ -1,16 +1,22 @@
 package scripts.lib.checks.replicas;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,5 +50,30 @@ class BatchChecksumTest {
     private static ByteBuffer batch(long offset, int valueBytes) {
         return MemoryRecords.withRecords(offset, Compression.NONE, new SimpleRecord(new byte[valueBytes]))
                 .buffer();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void verifiesTheMessageFormatOfOldKafkaVersions(boolean isDamaged, @TempDir Path directory) throws Exception {
+        SimpleRecord record = new SimpleRecord(0, new byte[100]);
+        byte[] bytes = Utils.toArray(MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, Compression.NONE, record)
+                .buffer());
+        bytes[bytes.length - 1] = (byte) (isDamaged ? 1 : 0);
+        Files.write(directory.resolve("00000000000000000000.log"), bytes);
+
+        try (DiskReplica replica = new DiskReplica(directory)) {
+            assertEquals(!isDamaged, replica.next().isSound());
+        }
+    }
+
+    @Test
+    void aBatchThatIsTruncatedWhileItIsReadIsNotValid(@TempDir Path directory) throws Exception {
+        Path file = Files.write(directory.resolve("segment"), Utils.toArray(batch(0, 100)));
+        try (FileRecords segment = FileRecords.open(file.toFile())) {
+            var batch = segment.batches().iterator().next();
+            segment.channel().truncate(100);
+
+            assertFalse(BatchChecksum.isValid(batch, segment.channel()));
+        }
     }
 }

@@ -223,4 +223,17 @@ class ReplicaComparisonTest {
                         replica(batch(2, "b=1"), batch(6, "d=1"), batch(8, "a=2")),
                         uncommitted));
     }
+
+    @Test
+    void compactionKeepsTheHighestOffsetWhicheverRecordWasCommittedLast() throws Exception {
+        Replica whole = replica(
+                batch(0, "a=1"), batch(1, 0, true, "a=2", "b=1"), batch(3, "b=2"), end(4, ControlRecordType.COMMIT));
+
+        assertEquals(List.of(), differences(true, Set.of(1, 2), 5, whole, replica(batch(1, "a=2"), batch(3, "b=2"))));
+    }
+
+    @Test
+    void aCorruptBatchInACompactedTopicIsFoundWithoutASecondReplica() throws Exception {
+        assertEquals(List.of("1 corrupt"), differences(true, Set.of(1), 1, replica(flipped(batch(0, "a=1")))));
+    }
 }

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 
@@ -297,5 +300,75 @@ class CheckTopicTest {
         assertTrue(
                 v.incomplete().get(0).contains("only the first 96 were checked"),
                 v.incomplete().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compact, pass", "delete, incomplete", ", incomplete"})
+    void onlyAKnownCompactionExplainsAGap(String policy, String verdict) throws Exception {
+        TopicPartition partition = new TopicPartition("t", 0);
+        contents.begins(ModelledTopic.admin("t", policy), Map.of(partition, 0L), Map.of(partition, 100L));
+        contents.reached(0, 0);
+        for (int offset = 1; offset < 100; offset++) {
+            record(0, offset, "r/p/" + offset, 1000);
+        }
+
+        expect(verdict, "GAP", 1);
+    }
+
+    @Test
+    void aReturnToTheFirstEpochFails() {
+        log(0, "r/p/1");
+        epoch = 0;
+        record(0, 1, "r/p/2", 2000);
+
+        expect("fail", "EPOCH", 1);
+    }
+
+    @Test
+    void abortedRecordsExplainTheGapsBetweenCommittedRecords() {
+        log(0, "r/p/1", "r/p/2", null, "r/p/3", null, "r/p/4");
+        uncommitted(2, 2, 3, 4, 5);
+
+        assertEquals(2, expect("pass", "GAP", 2).counts().aborted());
+    }
+
+    @Test
+    void aDeletionMattersOnlyIfItRemovesUnreadRecords() {
+        log(0, "r/p/1");
+        contents.expired(0, 0, 1);
+        assertEquals(Set.of(), contents.incomplete);
+
+        contents.expired(0, 1, 2);
+        expect("incomplete");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10, the topic lacks 1 sequence number", "12, 11, also missing for 2 other producers"})
+    void namesTenProducersWithMissingNumbersAndCountsTheRest(int producers, int reasons, String lastReason) {
+        for (int producer = 0; producer < producers; producer++) {
+            log(producer, "r/" + producer + "/1", "r/" + producer + "/3");
+        }
+
+        List<String> incomplete = expect("incomplete", "MISSING", producers).incomplete();
+        assertEquals(reasons, incomplete.size());
+        assertTrue(incomplete.get(reasons - 1).contains(lastReason), incomplete.toString());
+    }
+
+    @Test
+    void theSummaryMentionsEachFindingOnce() {
+        log(0, "r/p/1", "r/p/1", "r/p/3");
+
+        assertEquals(
+                "the check read 3 records from t (3 with a sequence number, 0 without a key); 1 record is a duplicate;"
+                        + " the topic lacks 1 sequence number of producer r/p in the range 1 to 3",
+                contents.verdict().sentence());
+    }
+
+    @Test
+    void oneKeyBeyondTheBoundPreventsAPass() {
+        contents = new TopicContents("t", null, true, 1024);
+        log(0, IntStream.range(0, 97).mapToObj(String::valueOf).toArray(String[]::new));
+
+        expect("incomplete");
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.checks.verdict.Verdict.Result;
 
 /** Reads logs as different systems save them. A log that can't be read completely must make the check incomplete. */
@@ -76,6 +79,7 @@ class LogFilesTest {
         assertEquals(IDS, ids(live));
         assertEquals(IDS, ids(reported));
         assertEquals(3, reported.find("last").firstLineNumber);
+        assertEquals(3, live.find("last").firstLineNumber);
         assertResult(Result.PASS, "reported 3 distinct IDs as stored", IDS.toArray(String[]::new));
     }
 
@@ -173,5 +177,30 @@ class LogFilesTest {
         closed.release();
 
         assertResult(Result.INCOMPLETE, "stdout couldn't be read to the end", "a");
+    }
+
+    @Test
+    void skipsTheLinesOfAnEarlierRun() throws Exception {
+        ProgramOutput.readLog(Files.writeString(log(), "stored a\nstored b\n"), "stored a\n".length(), reported);
+
+        assertEquals(List.of("b"), ids(reported));
+    }
+
+    @Test
+    void needsNeitherAnEmptyRotatedFileNorTheLogOfAnotherInstance() throws Exception {
+        Files.createFile(directory.resolve("app.log.1"));
+        Files.writeString(directory.resolve("app-2.log"), "stored elsewhere\n");
+        read(Files.writeString(log(), "stored a\n"));
+
+        assertResult(Result.PASS, "reported 1 distinct ID as stored", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\ufeffa\n", "\u001b[1ma\n", "\\u001b[1ma\n", "\0\0\0a\n", "\0a\0\n", "a"})
+    void findsAnIdAtTheVeryStartOfALog(String text) {
+        ReportedRecords wholeLines = new ReportedRecords("--stored", Pattern.compile("(.+)"));
+        ProgramOutput.readRecorded("app.log", new ByteArrayInputStream(text.getBytes(UTF_8)), wholeLines);
+
+        assertEquals(List.of("a"), ids(wholeLines));
     }
 }

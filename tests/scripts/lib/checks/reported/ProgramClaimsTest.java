@@ -10,6 +10,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -191,5 +192,13 @@ class ProgramClaimsTest {
         }
 
         assertEquals(expected, bursts.areInStepWith(commitTimesMs, 4096));
+    }
+
+    @Test
+    void bufferingCannotExplainAnIdThatIsMissingWithinOneLine() throws Exception {
+        ReportedRecords reported = new ReportedRecords("--processed", Pattern.compile("(\\w)"));
+        reported.acceptLine("a c d", ReportedRecords.UNKNOWN_TIME, true);
+
+        assertEquals(List.of(Result.FAIL), results(check(reported, MAY_BUFFER, commits("g", 0L))));
     }
 }

@@ -134,4 +134,20 @@ class RecordIdTest {
         assertFalse(sentence.contains("try --id-in"), sentence);
         check(topic, new RecordId(Pattern.compile("id=(\\d+)"), null), ids, Result.INCOMPLETE);
     }
+
+    @Test
+    void mixedEncodingsDoNotExcuseAnIdThatNoEncodingFinds() throws Exception {
+        check(BinaryTopic.withKeys("a", "b", "\0\0\0\7"), RecordId.KEY, List.of("a", "b", "7", "lost"), Result.FAIL);
+    }
+
+    @Test
+    void textWinsATieWithAnotherEncodingInEitherOrder() {
+        for (BinaryTopic topic :
+                List.of(BinaryTopic.withKeys("a", "\0\0\0\7"), BinaryTopic.withKeys("\0\0\0\7", "a"))) {
+            TopicMatches matches = new TopicMatches(BinaryTopic.reports(List.of("a", "7")), RecordId.KEY);
+            topic.records.forEach(matches::add);
+
+            assertEquals(IdEncoding.TEXT, matches.encoding());
+        }
+    }
 }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.verdict.Verdict.Result;
@@ -137,5 +140,85 @@ class ReportedProcessedCheckTest {
                 "the program reported every record that group billing committed in " + BinaryTopic.NAME
                         + " (2 distinct IDs reported as processed)",
                 verdict.headline());
+    }
+
+    @Test
+    void countsEverySkippedRecordAmongTheCommittedOffsets() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("abcdefghijklmnop".split(""));
+
+        ReportedVerdict verdict = check(topic, commits(1, 14), "b", "p");
+
+        assertEquals(13, verdict.count(ReportedAnomaly.NOT_PROCESSED));
+        assertEquals("c", verdict.outcome().findings().examples().get(0).get("id"));
+    }
+
+    @Test
+    void aCompactedTopicPassesIfEveryCommittedRecordStillExists() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+        topic.cleanupPolicy = "compact";
+
+        assertResult(Result.PASS, "committed no other records", check(topic, commits(0, 1), "a", "b"));
+    }
+
+    @Test
+    void isIncompleteIfTheIdIsInAnotherPartOfTheRecord() throws Exception {
+        assertResult(
+                Result.INCOMPLETE,
+                "no reported ID matches a record key in orders, or the value of a record without a key (the program"
+                        + " reported 0, but the first record has key abcd and value value 0), so try --id-in-value",
+                check(BinaryTopic.withKeys("abcd"), commits(0, 0), "0"));
+    }
+
+    @Test
+    void isIncompleteIfTheIdsHaveDifferentEncodings() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "\0\0\0\7");
+
+        assertResult(Result.INCOMPLETE, "not all encoded in the same way", check(topic, commits(0, 1), "a", "7"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, FAIL, committed 1 record", "0 1, INCOMPLETE, --id-in-value can't find an ID in 1 record"})
+    void aRecordWithoutAnIdWasSkippedOnlyIfNoLineIsLeftForIt(String ids, Result expected, String text)
+            throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+        RecordId firstOnly = RecordId.of(Pattern.compile("value (0)"), null);
+        ReportedRecords reported = BinaryTopic.reports(List.of(ids.split(" ")));
+
+        List<ReportedVerdict> verdicts = ReportedProcessedCheck.check(
+                List.of(commits(0, 1)), reported, firstOnly, null, check -> TopicReader.read(topic, check));
+
+        assertResult(expected, text, verdicts.get(0));
+    }
+
+    @Test
+    void groupsThatCommittedDifferentIdsAreCheckedSeparately() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b", "c");
+        CommittedOffsets shipping = new CommittedOffsets(
+                "shipping",
+                BinaryTopic.NAME,
+                null,
+                commits(1, 2).partitions(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Set.of(),
+                new TreeSet<>());
+
+        List<ReportedVerdict> verdicts = ReportedProcessedCheck.check(
+                List.of(commits(0, 0), shipping),
+                BinaryTopic.reports(List.of("a", "b")),
+                RecordId.KEY,
+                null,
+                check -> TopicReader.read(topic, check));
+
+        assertResult(Result.PASS, "group billing", verdicts.get(0));
+        assertResult(Result.FAIL, "group shipping", verdicts.get(1));
+    }
+
+    @Test
+    void countsTheRecordsOfARepeatedIdThatHaveNoLine() throws Exception {
+        ReportedVerdict verdict = check(BinaryTopic.withKeys("a", "a", "a"), commits(0, 2), "a");
+
+        assertEquals(2, verdict.count(ReportedAnomaly.FEWER_PROCESSED));
     }
 }

@@ -329,4 +329,47 @@ class ReportedStoredCheckTest {
                 List.of("a", "\u00e9"),
                 reported.all().stream().map(record -> record.id).toList());
     }
+
+    @Test
+    void anUnrelatedTopicDoesNotExcuseAMissingRecord() throws Exception {
+        Map<String, Log> topics = Map.of("metrics", log(0, "unrelated"), "orders", log(0, "id:a"));
+
+        assertEquals(
+                "fail",
+                check("order a stored\norder b stored\n", "id:(.+)", topics).verdict());
+    }
+
+    @Test
+    void aCompactedTopicPassesIfNoRecordIsMissing() throws Exception {
+        assertEquals(
+                "pass",
+                check("order a stored\n", null, Map.of("orders", log(0, "a=1")), "compact", Map.of())
+                        .verdict());
+    }
+
+    @Test
+    void aDuplicateWithinOneTopicDoesNotMeanThatTheTopicsAreMirrored() throws Exception {
+        Map<String, Log> topics = Map.of("audit", log(0, "b=1"), "orders", log(0, "a=1", "a=1", "b=2"));
+
+        assertEquals(
+                "pass",
+                check("order a stored\norder b stored\norder b stored\n", null, topics)
+                        .verdict());
+    }
+
+    @Test
+    void readsNoFurtherTopicAfterAnInterruption() throws Exception {
+        List<String> readTopics = new ArrayList<>();
+        ReportedRecordsCheck.Reader reader = check -> {
+            readTopics.add(check.topic);
+            check.interrupt();
+        };
+
+        ReportedVerdict verdict = new ReportedStoredCheck(
+                        BinaryTopic.reports(List.of("a")), RecordId.KEY, new EndOffsets(Map.of(), Map.of()), reader)
+                .check(Set.of("audit", "orders"));
+
+        assertEquals(1, readTopics.size());
+        assertThrows(InterruptedException.class, verdict::requireNotInterrupted);
+    }
 }

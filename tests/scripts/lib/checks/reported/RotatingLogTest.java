@@ -1,16 +1,20 @@
 package scripts.lib.checks.reported;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.checks.verdict.Verdict.Result;
 
 /** Rotates a log between polls. Each line must be read exactly once, or the log must count as partly read. */
@@ -268,5 +273,160 @@ class RotatingLogTest {
         Files.writeString(rotated("1.gz"), "damaged");
 
         assertTrue(finish().toString().contains("app.log.1.gz could not be read"));
+    }
+
+    @Test
+    void isPartlyReadIfTheLogIsRotatedInsideALine() throws IOException {
+        start();
+        Files.writeString(log(), "sto");
+        follower.poll();
+        rotate(Rotation.RENAME);
+        Files.writeString(log(), "red lost\n");
+
+        assertTrue(finish().toString().contains("in the middle of a line"));
+    }
+
+    @Test
+    void continuesALogThatWasMovedAwayAndBack() throws IOException {
+        start();
+        write(log(), 2);
+        follower.poll();
+        Path away = Files.move(log(), directory.resolve("away"));
+        follower.poll();
+        Files.move(away, log());
+        write(log(), 2);
+
+        assertReadsEachLineOnce("");
+    }
+
+    @Test
+    void readsARotatedFileBeforeALaterRotationDeletesIt() throws IOException {
+        start();
+        write(log(), 2);
+        follower.poll();
+        for (int i = 0; i < 2; i++) {
+            rotate(Rotation.RENAME);
+            write(log(), 2);
+        }
+        follower.poll();
+        Files.delete(rotated("2"));
+        Files.delete(rotated("1"));
+
+        assertReadsEachLineOnce("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isPartlyReadIfAWholeLogMayHaveComeAndGoneBetweenTwoPolls(boolean hasNewLog) throws IOException {
+        start();
+        write(log(), 2);
+        follower.poll();
+        rotate(Rotation.RENAME);
+        follower.poll();
+
+        write(log(), 2);
+        Files.move(log(), rotated("1"), REPLACE_EXISTING);
+        if (hasNewLog) {
+            write(log(), 2);
+            follower.poll();
+        }
+
+        assertTrue(finish().toString().contains("lines may be missing"));
+    }
+
+    @Test
+    void distinguishesCompressedFilesThatStartWithTheSameLongBanner() throws IOException {
+        start();
+        for (int i = 0; i < 3; i++) {
+            Files.writeString(log(), "a banner\n".repeat(300));
+            write(log(), 2);
+            rotate(Rotation.RENAME_AND_COMPRESS);
+        }
+
+        assertReadsEachLineOnce("");
+    }
+
+    @Test
+    void isPartlyReadIfTheEndOfACompressedFileIsMissing() throws IOException {
+        start();
+        write(log(), 300);
+        rotate(Rotation.RENAME_AND_COMPRESS);
+        byte[] bytes = Files.readAllBytes(rotated("1.gz"));
+        Files.write(rotated("1.gz"), Arrays.copyOf(bytes, bytes.length - 4));
+
+        assertTrue(finish().toString().contains("app.log.1.gz could not be read"));
+    }
+
+    @Test
+    void takesTheEncodingFromTheContentOfAnEarlierRun() throws IOException {
+        Files.writeString(log(), "\ufeff", UTF_16LE);
+        start();
+        Files.writeString(log(), "\u2713 stored a", UTF_16LE, APPEND);
+
+        assertEquals(List.of(), finish());
+        assertNotNull(reported.find("a"));
+    }
+
+    @Test
+    void readsALargeAdditionToALogOfAnEarlierRun() throws IOException {
+        Files.writeString(log(), "stored earlier\n");
+        start();
+        Files.writeString(log(), ("x".repeat(999) + "\n").repeat(200), APPEND);
+        write(log(), 1);
+
+        assertReadsEachLineOnce("");
+    }
+
+    @Test
+    void readsALogThatIsOverwrittenWithTheSameLongBanner() throws IOException {
+        String banner = "a banner\n".repeat(300);
+        Files.writeString(log(), banner + "stored earlier\n");
+        start();
+        Files.writeString(log(), banner);
+        write(log(), 5);
+
+        assertReadsEachLineOnce("");
+    }
+
+    @Test
+    void recognizesACopyThatEndsBeforeTheLinesThatWereRead() throws IOException {
+        start();
+        write(log(), 200);
+        Files.copy(log(), rotated("1"));
+        write(log(), 200);
+        follower.poll();
+        Files.writeString(log(), "");
+
+        assertReadsEachLineOnce("");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "2, false"})
+    void anEmptyRotatedFileAccountsOnlyForAnEmptyLog(int lines, boolean isComplete) throws IOException {
+        start();
+        write(log(), 2);
+        follower.poll();
+        Files.move(log(), rotated("2"));
+        write(log(), lines);
+        follower.poll();
+
+        Files.delete(log());
+        Files.createFile(rotated("1"));
+
+        assertEquals(isComplete, finish().isEmpty());
+    }
+
+    @Test
+    void readsRotatedFilesFromTheOldestToTheNewest() throws IOException {
+        start();
+        for (String suffix : List.of("3", "1", "4", "2")) {
+            write(rotated(suffix), 1);
+            Files.setLastModifiedTime(rotated(suffix), FileTime.fromMillis(writtenLines * 60_000L));
+        }
+        finish();
+
+        assertEquals(
+                List.of("0", "1", "2", "3"),
+                reported.all().stream().map(record -> record.id).toList());
     }
 }

@@ -1,0 +1,206 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import scripts.KillNode.Mode;
+import scripts.KillNode.RuntimeKind;
+import scripts.KillNode.State;
+import scripts.KillNode.Target;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.Cli;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests that the engine of kill-node reports a fault or a restart only if it has happened. */
+class FaultReportTest {
+    private static final KillNode.Fault PAUSE =
+            new KillNode.Fault(List.of("1"), Mode.PAUSE, true, TestCluster.PATIENCE);
+
+    private final List<String> reports = new CopyOnWriteArrayList<>();
+    private final KillNode.Listener listener = new KillNode.Listener() {
+        @Override
+        public void onFault(KillNode.Plan plan, KillNode.Done done) {
+            reports.add("fault " + done.node().id());
+        }
+
+        @Override
+        public void onRestored(KillNode.Done done) {
+            reports.add("restored " + done.node().id());
+        }
+    };
+
+    private PlantedBrokers brokers;
+
+    /** A runtime with one node. It rejects the requirement that the obstacle names. */
+    private record OneNode(RuntimeKind kind, Target node, String obstacle, Runnable effect)
+            implements KillNode.NodeRuntime {
+        OneNode(RuntimeKind kind, Target node, String obstacle) {
+            this(kind, node, obstacle, () -> {});
+        }
+
+        @Override
+        public List<Target> nodes() {
+            return List.of(node);
+        }
+
+        @Override
+        public void require(Mode mode) {}
+
+        @Override
+        public void requireControl(Target target) {
+            check("control");
+        }
+
+        @Override
+        public void requireReversible(Target target, Mode mode) {
+            check("reversal");
+        }
+
+        @Override
+        public void requireAlive(Target target) {
+            check("exit");
+        }
+
+        private void check(String requirement) {
+            if (requirement.equals(obstacle)) {
+                throw new KillNode.Exit(Cli.FAILED, obstacle);
+            }
+        }
+
+        @Override
+        public Instant fault(Target target, Mode mode) {
+            effect.run();
+            return Instant.EPOCH;
+        }
+
+        @Override
+        public Instant restore(Target target) {
+            return Instant.EPOCH;
+        }
+    }
+
+    @BeforeEach
+    void startBrokers() throws Exception {
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+    }
+
+    @AfterEach
+    void stopBrokers() throws IOException {
+        brokers.close();
+    }
+
+    private Target node(int id, String roles, State state) {
+        return new Target(id, "kafka0" + id, "localhost", brokers.port(), roles, state);
+    }
+
+    private KillNode.Injector injector(RuntimeKind kind, Target node, String obstacle) {
+        return new KillNode.Injector(new OneNode(kind, node, obstacle), brokers.clients(KillNode.Clients::new));
+    }
+
+    private static boolean isBack(KillNode.Injector injector) throws Exception {
+        try {
+            injector.awaitResponses(injector.runtime().nodes());
+            return true;
+        } catch (KillNode.Exit e) {
+            assertEquals("exit", e.getMessage());
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EMBEDDED", "EXTERNAL"})
+    void reportsAFaultAndItsEnd(RuntimeKind kind) throws Exception {
+        Target node = node(1, "broker", State.RUNNING);
+        var runtime = new OneNode(kind, node, "", () -> brokers.fenced = Set.of(1));
+        var injector = new KillNode.Injector(runtime, brokers.clients(KillNode.Clients::new));
+        long startNanos = System.nanoTime();
+
+        KillNode.Injection injection = injector.inject(PAUSE, listener);
+
+        assertEquals(List.of(new KillNode.Done(node, Instant.EPOCH, true)), injection.done());
+        assertEquals(kind == RuntimeKind.EMBEDDED, injection.waited().isZero());
+        assertTrue(injection.waited().toNanos() <= System.nanoTime() - startNanos);
+
+        injector.restore(injector.resolve(List.of("1")), listener);
+
+        assertEquals(List.of("fault 1", "restored 1"), reports);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DOWN, ''", "PAUSED, ''", "RUNNING, control", "RUNNING, reversal"})
+    void reportsNoFaultIfItIsImpossibleOrAlreadyInEffect(State state, String obstacle) {
+        KillNode.Injector injector = injector(RuntimeKind.EMBEDDED, node(1, "broker", state), obstacle);
+
+        assertThrows(KillNode.Exit.class, () -> injector.inject(PAUSE, listener));
+        assertEquals(List.of(), reports);
+    }
+
+    /** The brokers behind the port don't list node 9. A container without known roles has only a guessed ID. */
+    @ParameterizedTest
+    @CsvSource({
+        "EMBEDDED, 1, broker, true",
+        "EMBEDDED, 9, broker, false",
+        "DOCKER, 9, '', true",
+        "EXTERNAL, 9, '', false",
+        "EMBEDDED, 1, controller, true"
+    })
+    void aNodeIsBackOnlyIfTheResponseCanBeItsOwn(RuntimeKind kind, int id, String roles, boolean expected)
+            throws Exception {
+        assertEquals(expected, isBack(injector(kind, node(id, roles, State.RUNNING), "exit")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAINTEXT", "SSL"})
+    void aLocalControllerIsBackOnlyWhileItListens(String protocol) throws Exception {
+        var clients = brokers.clients(KillNode.Clients::new).with(Map.of("security.protocol", protocol));
+        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(1, "controller", State.RUNNING), "exit");
+        assertTrue(isBack(new KillNode.Injector(runtime, clients)));
+
+        ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("localhost"));
+        port.close();
+        Target down = new Target(1, "kafka01", "localhost", port.getLocalPort(), "controller", State.RUNNING);
+        assertFalse(isBack(new KillNode.Injector(new OneNode(RuntimeKind.EMBEDDED, down, "exit"), clients)));
+    }
+
+    @Test
+    void aStartCommandCanRestoreANodeThatKafkaNoLongerLists() throws Exception {
+        KillNode.Injector injector = injector(RuntimeKind.EXTERNAL, node(1, "broker", State.UNKNOWN), "");
+
+        injector.restore(injector.resolveForRestore(List.of("9")), listener);
+
+        assertEquals(List.of("restored 9"), reports);
+    }
+
+    @Test
+    void withoutAQuorumOnlyTheNodeThatChangedIsAffected() throws Exception {
+        brokers.isLeaderless = true;
+        List<Target> nodes = List.of(node(1, "broker", State.UNKNOWN), node(3, "broker", State.UNKNOWN));
+        var plan = new KillNode.Plan(PAUSE, nodes, List.of(), -1);
+
+        try (var watch = new KillNode.EffectWatch(brokers.clients(KillNode.Clients::new), plan)) {
+            watch.start();
+            brokers.fenced = Set.of(3);
+
+            assertTrue(Await.within(TestCluster.PATIENCE, () -> watch.isAffected(nodes.get(1))));
+            assertFalse(watch.isAffected(nodes.get(0)));
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.KillNode.Mode;
+import scripts.KillNode.State;
+import scripts.KillNode.Target;
+import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.embedded.NodeFileTest;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Daemons;
+import support.TestCluster;
+
+/** Tests that a local fault is reported only after it took effect. The node is a shell that ignores SIGTERM. */
+class LocalKillTest {
+    /** A restarted node lacks the variable, so it does exit on SIGTERM. */
+    private static final List<String> COMMAND =
+            List.of("sh", "-c", "[ $IGNORES_TERM ] || exec sleep 60; trap '' TERM; echo ready; read line");
+
+    @TempDir
+    Path directory;
+
+    private Path file;
+    private Process process;
+    private Target node;
+    private KillNode.Embedded runtime;
+    private KillNode.Embedded impatientRuntime;
+
+    @BeforeEach
+    void startNode() throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(COMMAND);
+        builder.environment().put("IGNORES_TERM", "1");
+        process = builder.start();
+        assertEquals("ready", process.inputReader().readLine());
+
+        file = Files.createDirectory(directory.resolve("kafka01")).resolve("node.json");
+        String log = directory.resolve("server.log").toString();
+        NodeFileTest.writeNode(
+                file,
+                Map.of("id", 1, "name", "kafka01", "port", 0, "pid", process.pid(), "command", COMMAND, "log", log));
+        Files.createFile(Files.createDirectory(directory.resolve("links")).resolve("rules"));
+
+        runtime = new KillNode.Embedded(directory, TestCluster.PATIENCE);
+        impatientRuntime = new KillNode.Embedded(directory, Duration.ZERO);
+        node = runtime.nodes().get(0);
+    }
+
+    @AfterEach
+    void stopNode() {
+        process.destroyForcibly();
+    }
+
+    private State state() throws IOException {
+        return runtime.nodes().get(0).state();
+    }
+
+    /** A shell that has survived exits with another code when its input ends. */
+    private void assertKilled() throws Exception {
+        process.getOutputStream().close();
+        assertEquals(128 + 9, process.waitFor());
+    }
+
+    private void assertTimesOut(Mode mode) {
+        assertEquals(Cli.MISSED, assertThrows(KillNode.Exit.class, () -> impatientRuntime.fault(node, mode)).code);
+    }
+
+    @Test
+    void aKillReturnsAfterTheProcessHasExited() throws Exception {
+        Instant before = Instant.now();
+        runtime.requireAlive(node);
+
+        assertFalse(runtime.fault(node, Mode.KILL).isBefore(before));
+
+        assertThrows(KillNode.Exit.class, () -> runtime.requireAlive(node));
+        assertKilled();
+    }
+
+    @Test
+    void aStopCountsOnlyIfTheProcessExits() throws Exception {
+        assertTimesOut(Mode.STOP);
+        assertEquals(State.STOPPING, state());
+
+        assertNotNull(runtime.restore(node));
+        assertEquals(State.RUNNING, state());
+        assertKilled();
+
+        runtime.fault(node, Mode.STOP);
+        assertEquals(State.DOWN, state());
+    }
+
+    @Test
+    void aPausedProcessIsStoppedUntilItIsRestored() throws Exception {
+        Path status = Path.of("/proc/" + process.pid() + "/status");
+        Assumptions.assumeTrue(Files.exists(status), "This system has no /proc.");
+
+        runtime.fault(node, Mode.PAUSE);
+        TestCluster.await("the pause", () -> Files.readString(status).contains("(stopped)"));
+        assertEquals(State.PAUSED, state());
+
+        runtime.restore(node);
+        assertFalse(Files.readString(status).contains("(stopped)"));
+    }
+
+    @Test
+    void aProcessThatHasReusedTheIdIsNotTheNode() throws Exception {
+        Map<String, Object> fields = JSON.std.mapFrom(file.toFile());
+        fields.put("startTicks", -1);
+        NodeFileTest.writeNode(file, fields);
+
+        assertEquals(State.DOWN, state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISCONNECT, off 1, DISCONNECTED", "ISOLATE, alone 1, ISOLATED"})
+    void aNetworkFaultCountsOnlyIfTheProxyHasAppliedIt(Mode mode, String rule, State expected) throws Exception {
+        runtime.require(mode);
+        assertTimesOut(mode);
+
+        Files.writeString(directory.resolve("links/applied"), rule);
+        impatientRuntime.fault(node, mode);
+        assertEquals(expected, state());
+        assertTrue(runtime.linkFaults().isPresent());
+        assertThrows(KillNode.Exit.class, () -> impatientRuntime.restore(node));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISCONNECT, --mode disconnect needs Docker", "ISOLATE, --mode isolate needs a local cluster"})
+    void aNetworkFaultIsRejectedWithoutAProxy(Mode mode, String message) throws Exception {
+        Files.delete(directory.resolve("links/rules"));
+
+        assertTrue(assertThrows(KillNode.Exit.class, () -> runtime.require(mode))
+                .getMessage()
+                .startsWith(message));
+    }
+
+    @Test
+    void aNetworkFaultWaitsForTheProxy() throws Exception {
+        Path rules = directory.resolve("links/rules");
+        Daemons.start("proxy", new FutureTask<>(() -> {
+            Await.within(TestCluster.PATIENCE, () -> rules.toFile().length() > 0);
+            return Files.copy(rules, rules.resolveSibling("applied"));
+        }));
+
+        runtime.fault(node, Mode.ISOLATE);
+
+        assertEquals(List.of("alone 1"), Files.readAllLines(rules.resolveSibling("applied")));
+    }
+
+    @Test
+    void aKilledProcessIsDownEvenIfItsParentNeverReapsIt() throws Exception {
+        Path bootId = Path.of("/proc/sys/kernel/random/boot_id");
+        Assumptions.assumeTrue(Files.exists(bootId), "This system has no /proc.");
+        process.destroyForcibly();
+        process = new ProcessBuilder("sh", "-c", "sleep 60 & cat /proc/$!/stat; exec cat").start();
+
+        // According to proc(5), the first field is the process ID, and field 22 is the start time.
+        String[] stat = process.inputReader().readLine().split(" ");
+        Map<String, Object> fields = JSON.std.mapFrom(file.toFile());
+        fields.putAll(Map.of(
+                "pid",
+                Long.valueOf(stat[0]),
+                "startTicks",
+                Long.valueOf(stat[21]),
+                "bootId",
+                Files.readString(bootId).strip()));
+        NodeFileTest.writeNode(file, fields);
+        assertEquals(State.RUNNING, state());
+
+        runtime.fault(node, Mode.KILL);
+        assertEquals(State.DOWN, state());
+    }
+
+    @Test
+    void noFaultIsReportedWhileAnotherCommandMayRestartTheNode() throws Exception {
+        try (RandomAccessFile lock =
+                new RandomAccessFile(directory.resolve("lock").toFile(), "rw")) {
+            lock.getChannel().lock();
+
+            assertTimesOut(Mode.KILL);
+            assertEquals(State.RUNNING, state());
+        }
+    }
+
+    @Test
+    void noRestartIsReportedIfTheNodeCannotUseItsData() throws Exception {
+        runtime.fault(node, Mode.KILL);
+        Files.createFile(Files.createDirectory(file.resolveSibling("power-cut")).resolve(LocalNode.HALF_MADE));
+
+        assertEquals(Cli.REFUSED, assertThrows(KillNode.Exit.class, () -> runtime.restore(node)).code);
+        assertEquals(State.DOWN, state());
+    }
+}

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
@@ -27,7 +26,6 @@ import support.ChildArchive;
 import support.DashboardProcess;
 import support.PlantedBrokers;
 import support.Repository;
-import support.Terminal;
 import support.TestCluster;
 import support.TestCluster.Run;
 
@@ -133,27 +131,22 @@ class RunningClusterTest {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void theMatrixReportsALossEvenIfANodeStaysDown() throws Exception {
-        assumeTrue(Terminal.has("kcat"), "kcat isn't installed.");
-        String java = ChildArchive.java().stream().map(Invocation::quote).collect(Collectors.joining(" "));
-        String kill = java + " " + KillNode.class.getName() + " {id} --data-dir "
-                + Invocation.quote(TestCluster.DATA.toString());
-
-        // The program reports its fifth record as stored without sending it.
-        String program =
-                "n=0; while n=$((n + 1)); do [ $n = 5 ] || echo $n | kcat -P -b {bootstrap} -t {topic} -p $((n % 3))"
-                        + " && echo stored $n; sleep 0.1; done";
+        // The followers are paused for a second, so only the leader has its last records when it dies.
+        var pids = TestCluster.pids();
+        String kill = "all='%d %d %d'; id={id}; set -- $all; shift $((id - 1));"
+                        .formatted(pids.get(1), pids.get(2), pids.get(3))
+                + " kill -STOP $all; kill -CONT $1; sleep 1; kill -KILL $1; kill -CONT $all; true";
 
         Run run = run(
                 FailoverMatrix::run,
-                "--fault kill-leader --fault-duration 100ms --start-command true --json" + EXTERNAL,
+                "--acks 1 --rate 100 --fault kill-leader --fault-duration 100ms --start-command true --json" + EXTERNAL,
                 "--kill-command=" + kill,
-                "--producer-command=" + program,
-                "--stored=stored (.+)",
                 "--out=" + out());
 
         Map<String, Object> result = run.exits(Cli.INCOMPLETE).event("matrix-run");
         assertEquals("fail", result.get("verdict"), run.toString());
-        assertEquals(1, result.get("saidNotStored"), run.toString());
+        assertTrue((int) result.get("lost") > 0, run.toString());
+        assertTrue(run.err().contains("The start command succeeded"), run.err());
     }
 
     /** The run ends in its first step, because the running cluster lacks the property. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,9 @@ class FaultReportTest {
         }
 
         @Override
-        public void require(Mode mode) {}
+        public void require(Mode mode) {
+            check("mode");
+        }
 
         @Override
         public void requireControl(Target target) {
@@ -145,7 +148,7 @@ class FaultReportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DOWN, ''", "PAUSED, ''", "RUNNING, control", "RUNNING, reversal"})
+    @CsvSource({"DOWN, ''", "PAUSED, ''", "RUNNING, control", "RUNNING, reversal", "RUNNING, mode"})
     void reportsNoFaultIfItIsImpossibleOrAlreadyInEffect(State state, String obstacle) {
         KillNode.Injector injector = injector(RuntimeKind.EMBEDDED, node(1, "broker", state), obstacle);
 
@@ -178,6 +181,17 @@ class FaultReportTest {
         port.close();
         Target down = new Target(1, "kafka01", "localhost", port.getLocalPort(), "controller", State.RUNNING);
         assertFalse(isBack(new KillNode.Injector(new OneNode(RuntimeKind.EMBEDDED, down, "exit"), clients)));
+    }
+
+    @Test
+    void theWaitForANodeThatNeverRespondsEndsAtTheTimeout() {
+        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(9, "broker", State.RUNNING), "");
+        var clients = brokers.clients(
+                (properties, timeout, name) -> new KillNode.Clients(properties, Duration.ofMillis(50), name));
+        var injector = new KillNode.Injector(runtime, clients);
+
+        assertEquals(
+                Cli.MISSED, assertThrows(KillNode.Exit.class, () -> injector.awaitResponses(runtime.nodes())).code);
     }
 
     @Test

@@ -31,13 +31,16 @@ class CommandEvidenceTest {
             CommandEvidence evidence = faultsOf(brokers, "true").evidence;
             long lastFetchMs = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
             brokers.lastFetchMs.put(3, lastFetchMs);
-            evidence.expectBack(
-                    List.of(new KillNode.Target(3, "kafka03", "localhost", 1, "controller", KillNode.State.UNKNOWN)));
+            var controller = new KillNode.Target(3, "kafka03", "localhost", 1, "controller", KillNode.State.UNKNOWN);
+            evidence.expectBack(List.of(controller));
 
             assertTrue(evidence.describeMissingRestarts().orElseThrow().contains("no response from kafka03"));
 
             brokers.lastFetchMs.put(3, lastFetchMs + 1);
             assertEquals(Optional.empty(), evidence.describeMissingRestarts());
+
+            evidence.expectBack(List.of(controller));
+            assertTrue(evidence.describeMissingRestarts().isPresent(), "That fetch came before the second restart.");
         }
     }
 

@@ -217,4 +217,12 @@ class FaultReportTest {
             assertFalse(watch.isAffected(nodes.get(0)));
         }
     }
+
+    /** A dedicated controller without a known address can't be asked, so waiting for it would never succeed. */
+    @Test
+    void aControllerThatIsOutOfReachIsNotAwaited() throws Exception {
+        Target hidden = new Target(9, "kafka09", "localhost", -1, "controller", State.UNKNOWN);
+
+        assertTrue(isBack(injector(RuntimeKind.EXTERNAL, hidden, "exit")));
+    }
 }

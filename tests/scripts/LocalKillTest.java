@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,5 +212,32 @@ class LocalKillTest {
 
         assertEquals(Cli.REFUSED, assertThrows(KillNode.Exit.class, () -> runtime.restore(node)).code);
         assertEquals(State.DOWN, state());
+    }
+
+    /** The other program's responses would otherwise look like the node's return. */
+    @Test
+    void noRestartIsReportedIfAnotherProgramHasTheNodesPort() throws Exception {
+        runtime.fault(node, Mode.KILL);
+        Files.delete(directory.resolve("links/rules"));
+
+        try (var other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            Map<String, Object> fields = JSON.std.mapFrom(file.toFile());
+            fields.put("port", other.getLocalPort());
+            NodeFileTest.writeNode(file, fields);
+
+            assertEquals(Cli.FAILED, assertThrows(KillNode.Exit.class, () -> runtime.restore(node)).code);
+            assertEquals(State.DOWN, state());
+        }
+    }
+
+    @Test
+    void aRestartEndsAPowerCut() throws Exception {
+        runtime.fault(node, Mode.KILL);
+        Path powerCut = Files.createDirectory(file.resolveSibling("power-cut"));
+
+        runtime.restore(node);
+        runtime.fault(node, Mode.KILL);
+
+        assertFalse(Files.exists(powerCut));
     }
 }

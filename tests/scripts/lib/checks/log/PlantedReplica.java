@@ -130,6 +130,11 @@ public final class PlantedReplica implements AutoCloseable {
     }
 
     private ApiMessage records(FetchRequestData request) {
+        // A consumer closes its fetch session with an empty request.
+        if (request.topics().isEmpty()) {
+            return new FetchResponseData();
+        }
+
         long offset = request.topics().get(0).partitions().get(0).fetchOffset();
         long end = Math.min(batches.size(), partition.endFor(IsolationLevel.forId(request.isolationLevel())));
         Errors error = offset < firstReadableOffset ? Errors.OFFSET_OUT_OF_RANGE : nextError();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import scripts.lib.checks.verdict.Verdict.Result;
 import scripts.lib.core.cli.Cli;
+import support.TestCluster;
 
 /** Tests which records a check receives, and when its read counts as complete. */
 class TopicReaderTest {
@@ -265,5 +266,30 @@ class TopicReaderTest {
 
         assertEquals(List.of(), check.keys);
         assertIncomplete("was read only up to offset 1 instead of 2", check);
+    }
+
+    /** On a busy machine, the timeout can expire before the first of the two looks, so the test may read again. */
+    @Test
+    void aHighWatermarkThatNeverMovesOnHealthyReplicasIsTheEndOfTheLog() throws Exception {
+        cluster.append("a", "b", "c");
+        cluster.highWatermark = 0;
+        cluster.common.options.timeout = Duration.ofMillis(1_500);
+
+        TestCluster.await("the proof of the end", () -> {
+            read(new KeyCollector() {
+                @Override
+                public long highestOf(int partition) {
+                    return 2;
+                }
+
+                @Override
+                public void endsAt(int partition, long offset) {
+                    notices.add("ends at " + offset);
+                }
+            });
+            return !notices.isEmpty();
+        });
+
+        assertEquals(List.of("ends at 0"), notices);
     }
 }

@@ -220,7 +220,7 @@ class LocalKillTest {
         runtime.fault(node, Mode.KILL);
         Files.delete(directory.resolve("links/rules"));
 
-        try (var other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, Object> fields = JSON.std.mapFrom(file.toFile());
             fields.put("port", other.getLocalPort());
             NodeFileTest.writeNode(file, fields);

@@ -133,7 +133,7 @@ class RunningClusterTest {
     void theMatrixReportsALossEvenIfANodeStaysDown() throws Exception {
         // The followers are paused for a second, so only the leader has its last records when it dies.
         var pids = TestCluster.pids();
-        String kill = "all='%d %d %d'; id={id}; set -- $all; shift $((id - 1));"
+        String kill = "all='%s %s %s'; id={id}; set -- $all; shift $((id - 1));"
                         .formatted(pids.get(1), pids.get(2), pids.get(3))
                 + " kill -STOP $all; kill -CONT $1; sleep 1; kill -KILL $1; kill -CONT $all; true";
 

@@ -27,8 +27,9 @@ final class CrashTestCost {
     }
 
     void compare(int rounds) throws Exception {
-        commands.jbang("crash-test", "--version");
         new LabTime(commands, "").warmUp();
+        System.out.println("The first run doesn't count, because it may need extra memory to write a CDS archive.");
+        measure(DEFAULT_RATE);
 
         List<Cost> usual = new ArrayList<>();
         List<Cost> tenfold = new ArrayList<>();

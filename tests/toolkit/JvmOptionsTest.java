@@ -74,6 +74,24 @@ class JvmOptionsTest {
         }
     }
 
+    /**
+     * By default, the initial heap is 1/64 of the machine's memory. The serial collector lets garbage fill it, so a
+     * long run would need more memory on a larger machine. A short benchmark doesn't show this.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"perf", "crash-test"})
+    void aLongLoadStartsWithASmallHeapOnALargeMachine(String alias) throws Exception {
+        Path jvm = Path.of(System.getProperty("java.home"));
+        List<String> options = options(alias).stream().map(Object::toString).toList();
+
+        ContractTest.Ended ended = printVersion(jvm, options, "-XX:MaxRAM=32g -XX:+PrintFlagsFinal");
+
+        Matcher initialHeap = Pattern.compile(" InitialHeapSize += ([0-9]+)").matcher(ended.out());
+        assertTrue(initialHeap.find(), ended.err());
+        long mebibytes = Long.parseLong(initialHeap.group(1)) / (1024 * 1024);
+        assertTrue(mebibytes <= 160, alias + " starts with a heap of " + mebibytes + " MiB");
+    }
+
     private static ContractTest.Ended printVersion(Path jvm, List<String> options, String usersOption)
             throws Exception {
         List<String> command = new ArrayList<>(List.of(jvm.resolve("bin/java").toString()));

@@ -2591,6 +2591,11 @@ public class PerfTest implements Callable<Integer> {
      */
     public record NodeView(
             String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
+        /** A server that reports no ID may belong to any cluster. */
+        public boolean isOtherCluster(NodeView other) {
+            return !clusterId.isEmpty() && !other.clusterId.isEmpty() && !clusterId.equals(other.clusterId);
+        }
+
         /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
         public boolean mayComeFrom(int id) {
             return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);
@@ -2756,6 +2761,11 @@ public class PerfTest implements Callable<Integer> {
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
 
+        /** Only a running node can reject the credentials. */
+        public boolean hasResponded() {
+            return this == RESPONDS || this == REJECTS;
+        }
+
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
         }
@@ -2771,6 +2781,7 @@ public class PerfTest implements Callable<Integer> {
     public static final int FAILED = 1;
     public static final int USAGE = 2;
     public static final int UNREACHABLE = 10;
+    public static final int REFUSED = 12;
     public static final int INCOMPLETE = 14;
     public static final int MISSED = 15;
     public static final int ALL_FAILED = 16;
@@ -2819,6 +2830,33 @@ public class PerfTest implements Callable<Integer> {
                 return InputParser.splitArguments(text);
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+            }
+        }
+    }
+
+    /** A clock that stands still while this process is suspended, so that such a pause isn't a node's silence. */
+    public static final class AwakeClock {
+        private static final long TICK_NANOS = 100_000_000;
+        private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
+
+        private static long readNanos = System.nanoTime();
+        private static long awakeNanos;
+
+        static {
+            Daemons.start("awake-clock", AwakeClock::tick);
+        }
+
+        public static synchronized long nanoTime() {
+            long nowNanos = System.nanoTime();
+            awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
+            readNanos = nowNanos;
+            return awakeNanos;
+        }
+
+        private static void tick() {
+            while (true) {
+                LockSupport.parkNanos(TICK_NANOS);
+                nanoTime();
             }
         }
     }
@@ -2973,6 +3011,43 @@ public class PerfTest implements Callable<Integer> {
                 }
                 throw Failures.invalidProperties(e);
             }
+        }
+    }
+
+    /** Decides which cluster a list of addresses means. Another cluster may have taken a dead node's port. */
+    public static final class ClusterChoice {
+        /** The view at each address that has responded. Late responses are added too. */
+        final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+
+        /** The addresses lead to several clusters, and nothing shows which one is meant. */
+        public static final class Ambiguous extends Exit {
+            public final List<String> addresses;
+
+            Ambiguous(Map<String, NodeView> views) {
+                super(REFUSED, describe(views));
+                addresses = List.copyOf(views.keySet());
+            }
+
+            private static String describe(Map<String, NodeView> views) {
+                return views.keySet().stream()
+                        .map(address -> address + " to " + views.get(address).clusterId())
+                        .collect(joining(", ", "The addresses lead to different clusters: ", ". List only one in -b."));
+            }
+        }
+
+        /** Among several clusters, one is meant if it alone advertises all of the addresses, and serves half of them. */
+        boolean isMeant(NodeView view) {
+            List<NodeView> others =
+                    views.values().stream().filter(view::isOtherCluster).toList();
+            return others.isEmpty()
+                    || (advertisesAll(view)
+                            && others.size() * 2 <= views.size()
+                            && others.stream().noneMatch(this::advertisesAll));
+        }
+
+        private boolean advertisesAll(NodeView view) {
+            String advertised = view.nodes().stream().map(Endpoint::address).collect(joining(","));
+            return views.keySet().stream().allMatch(address -> LabCluster.leadsTo(advertised, address));
         }
     }
 
@@ -3212,12 +3287,18 @@ public class PerfTest implements Callable<Integer> {
 
     /**
      * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
-     * slow handshake, so a late attempt keeps its whole timeout while the next address is tried beside it.
+     * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried beside it.
      *
      * @param handshakeMs how long the node took to connect, authenticate and respond
+     * @param choice the responses of the bootstrap servers
      */
-    public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs) implements AutoCloseable {
-        private static final int NEXT_ADDRESS_AFTER_MS = 800;
+    public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs, ClusterChoice choice)
+            implements AutoCloseable {
+        private static final int NEXT_BROKER_AFTER_MS = 800;
+
+        /** After the first response, the other bootstrap servers get this long, or half of its time if that is more. */
+        private static final int COMPARISON_MS = 250;
+
         private static final int RETRY_INTERVAL_MS = 500;
 
         /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
@@ -3288,12 +3369,12 @@ public class PerfTest implements Callable<Integer> {
                     .filter(broker -> Endpoint.address(broker).equals(Endpoint.address(bootstrap.node)))
                     .findFirst();
             if (same.isPresent() || brokers.isEmpty()) {
-                return new Contact(
-                        same.orElse(bootstrap.node), bootstrap.client, bootstrap.view, bootstrap.handshakeMs);
+                Node node = same.orElse(bootstrap.node);
+                return new Contact(node, bootstrap.client, bootstrap.view, bootstrap.handshakeMs, bootstrap.choice);
             }
 
             try (bootstrap) {
-                return first(clients, brokers, EndpointType.BROKER);
+                return new Search(clients, EndpointType.BROKER, Optional.of(bootstrap)).run(brokers);
             } catch (Unreachable e) {
                 String text = "the cluster advertises the address " + Endpoint.address(brokers.get(0))
                         + ", which is unreachable. Check advertised.listeners on the brokers";
@@ -3318,48 +3399,103 @@ public class PerfTest implements Callable<Integer> {
                     .toList();
         }
 
-        /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
+        /** Returns the first of the bootstrap servers that responds. This fails at once if every port is closed. */
         public static Contact first(Clients clients, List<Node> nodes, EndpointType type) {
-            var search = new Search(clients, type, new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
-            List<CompletableFuture<?>> attempts = new ArrayList<>();
-            try {
-                for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS) && !search.winner.isDone(); i++) {
+            return new Search(clients, type, Optional.empty()).run(nodes);
+        }
+
+        /** Bootstrap servers are asked at once, to compare their clusters. The many brokers of a cluster take turns. */
+        private static final class Search {
+            private final Clients clients;
+            private final EndpointType type;
+            private final Optional<Contact> bootstrap;
+            private final ClusterChoice choice;
+            private final Map<Node, Contact> responders = new ConcurrentHashMap<>();
+            private final Set<Endpoint.Problem> problems = ConcurrentHashMap.newKeySet();
+            private final CompletableFuture<Contact> fastest = new CompletableFuture<>();
+            private final CompletableFuture<NodeClient> kept = new CompletableFuture<>();
+
+            /** @param bootstrap the server that has advertised the nodes, or nothing if they are bootstrap servers */
+            Search(Clients clients, EndpointType type, Optional<Contact> bootstrap) {
+                this.clients = clients;
+                this.type = type;
+                this.bootstrap = bootstrap;
+                choice = bootstrap.map(Contact::choice).orElseGet(ClusterChoice::new);
+            }
+
+            Contact run(List<Node> nodes) {
+                try {
+                    awaitResponses(nodes);
+                    Contact chosen = nodes.stream()
+                            .map(responders::get)
+                            .filter(contact -> contact != null && choice.isMeant(contact.view))
+                            .findFirst()
+                            .orElseThrow(() -> new ClusterChoice.Ambiguous(choice.views));
+                    kept.complete(chosen.client);
+                    return chosen;
+                } catch (InterruptedException e) {
+                    giveUp();
+                    throw new InterruptException(e);
+                } catch (ExecutionException e) {
+                    throw e.getCause() instanceof RuntimeException cause
+                            ? cause
+                            : new CompletionException(e.getCause());
+                } finally {
+                    kept.complete(null);
+                }
+            }
+
+            private void awaitResponses(List<Node> nodes) throws ExecutionException, InterruptedException {
+                List<CompletableFuture<?>> attempts = new ArrayList<>();
+                CompletableFuture<Void> all = new CompletableFuture<>();
+                for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS); i++) {
                     Node node = nodes.get(i % nodes.size());
-                    attempts.add(CompletableFuture.runAsync(() -> search.attempt(node), Daemons.NEW_THREAD));
+                    attempts.add(CompletableFuture.runAsync(() -> attempt(node), Daemons.NEW_THREAD));
                     if (attempts.size() == nodes.size()) {
-                        CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
-                                .thenRun(search::giveUp);
+                        all = CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new));
+                        all.thenRun(this::giveUp);
                     }
 
                     boolean hasNext = attempts.size() < nodes.size();
-                    var next = hasNext ? CompletableFuture.anyOf(search.winner, attempts.get(i)) : search.winner.copy();
-                    next.completeOnTimeout(
-                                    null,
-                                    hasNext ? NEXT_ADDRESS_AFTER_MS : SAME_ADDRESS_AFTER_MS,
-                                    TimeUnit.MILLISECONDS)
-                            .get();
+                    if (!hasNext || bootstrap.isPresent()) {
+                        var next = hasNext ? CompletableFuture.anyOf(fastest, attempts.get(i)) : fastest.copy();
+                        int waitMs = hasNext ? NEXT_BROKER_AFTER_MS : SAME_ADDRESS_AFTER_MS;
+                        next.completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS)
+                                .get();
+                        if (fastest.isDone()) {
+                            break;
+                        }
+                    }
                 }
-                return search.winner.get();
-            } catch (InterruptedException e) {
-                search.giveUp();
-                throw new InterruptException(e);
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
-            }
-        }
 
-        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
-        private record Search(
-                Clients clients, EndpointType type, CompletableFuture<Contact> winner, Set<Endpoint.Problem> problems) {
-            void attempt(Node node) {
+                int comparisonMs = Math.max(COMPARISON_MS, fastest.get().handshakeMs / 2);
+                all.completeOnTimeout(null, bootstrap.isPresent() ? 0 : comparisonMs, TimeUnit.MILLISECONDS)
+                        .get();
+            }
+
+            /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+            private void attempt(Node node) {
                 try {
                     NodeClient client = new NodeClient(clients, node);
-                    if (reach(client).filter(winner::complete).isEmpty()) {
-                        client.close();
-                    }
+                    reach(client).ifPresent(this::add);
+                    kept.thenAccept(chosen -> {
+                        if (chosen != client) {
+                            client.close();
+                        }
+                    });
                 } catch (InterruptedException | RuntimeException | Error e) {
-                    winner.completeExceptionally(e);
+                    fastest.completeExceptionally(e);
                 }
+            }
+
+            private void add(Contact contact) {
+                if (bootstrap.isEmpty()) {
+                    choice.views.put(Endpoint.address(contact.node), contact.view);
+                } else if (bootstrap.get().view.isOtherCluster(contact.view)) {
+                    return;
+                }
+                responders.put(contact.node, contact);
+                fastest.complete(contact);
             }
 
             /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
@@ -3371,7 +3507,7 @@ public class PerfTest implements Callable<Integer> {
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
                         if (!view.isController() || type == EndpointType.CONTROLLER) {
-                            return Optional.of(new Contact(client.node, client, view, millisSince(startNanos)));
+                            return Optional.of(new Contact(client.node, client, view, millisSince(startNanos), choice));
                         }
                         problem = Endpoint.CONTROLLER;
                     } catch (NodeClient.Failure e) {
@@ -3383,7 +3519,7 @@ public class PerfTest implements Callable<Integer> {
                     }
 
                     if (!problem.equals(Endpoint.SILENT)
-                            || winner.isDone()
+                            || fastest.isDone()
                             || millisSince(firstNanos) > clients.timeoutMs()) {
                         problems.add(problem);
                         return Optional.empty();
@@ -3394,13 +3530,13 @@ public class PerfTest implements Callable<Integer> {
 
             private Endpoint.Problem explainDisconnects(Node node) {
                 boolean lacksTls =
-                        clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
+                        clients.protocol().endsWith("SSL") && !fastest.isDone() && Endpoint.respondsInPlaintext(node);
                 String text = "security.protocol requires TLS, but the listener doesn't use it";
                 return lacksTls ? new Endpoint.Problem(PortState.REJECTS, text) : Endpoint.SILENT;
             }
 
-            void giveUp() {
-                winner.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+            private void giveUp() {
+                fastest.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
             }
         }
 
@@ -3463,11 +3599,7 @@ public class PerfTest implements Callable<Integer> {
                 new Problem(PortState.REJECTS, "the port belongs to a controller. Specify a broker's port instead");
         public static final Problem SILENT = new Problem(
                 PortState.SILENT, "there is no response. Run './jbang find-controller' to see which nodes are down");
-        public static final Problem CLOSED = new Problem(
-                PortState.CLOSED,
-                "nothing is listening there. Start a cluster with"
-                        + " './jbang cluster up', or specify your own with --bootstrap-server");
-
+        public static final Problem CLOSED = new Problem(PortState.CLOSED, "nothing is listening there");
         public static final Problem NO_ROUTE =
                 new Problem(PortState.NO_ROUTE, "the host doesn't respond. Check the address and any firewall");
 
@@ -3543,11 +3675,11 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Connects to the first address of a node's name that accepts it, as clients do. */
+        /** Connects as Kafka's clients do, to the first address of a node's name that accepts it, and without SOCKS. */
         private static Socket connect(Node node) throws IOException {
             IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
-                Socket socket = new Socket();
+                Socket socket = new Socket(Proxy.NO_PROXY);
                 try {
                     socket.connect(new InetSocketAddress(address, node.port()), PROBE_TIMEOUT_MS);
                     socket.setSoTimeout(PROBE_TIMEOUT_MS);
@@ -4251,6 +4383,8 @@ public class PerfTest implements Callable<Integer> {
         /** A proxy without a node behind it closes a connection sooner than this. */
         private static final long HELD_CONNECTION_NANOS = 900_000_000;
 
+        private static final Set<Map<Object, Object>> KEPT_LOGINS = ConcurrentHashMap.newKeySet();
+
         public final Node node;
 
         /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
@@ -4285,6 +4419,11 @@ public class PerfTest implements Callable<Integer> {
             var config = new AdminClientConfig(properties);
             var log = new LogContext();
             var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+            if (config.getString("security.protocol").startsWith("SASL") && KEPT_LOGINS.add(Map.copyOf(properties))) {
+                // Kafka discards a login and its OAuth token with the last client, so one user of it is never closed.
+                ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+            }
+
             var selector = new org.apache.kafka.common.network.Selector(
                     MAX_RESPONSE_BYTES,
                     NO_IDLE_TIMEOUT,
@@ -4316,16 +4455,17 @@ public class PerfTest implements Callable<Integer> {
                     false);
         }
 
-        /** Asks each node once, in parallel, and returns those on whose ports Kafka doesn't respond in time. */
-        public static List<Node> findSilent(Clients clients, Collection<Node> nodes, int timeoutMs) {
-            Map<Node, CompletableFuture<PortState>> ports = new HashMap<>();
+        /** Checks the nodes in parallel, and returns their states in the same order. */
+        public static Map<Node, PortState> checkAll(Clients clients, Collection<Node> nodes, int timeoutMs) {
+            Map<Node, CompletableFuture<PortState>> checks = new LinkedHashMap<>();
             for (Node node : nodes) {
-                ports.put(
+                checks.put(
                         node, CompletableFuture.supplyAsync(() -> check(clients, node, timeoutMs), Daemons.NEW_THREAD));
             }
-            return nodes.stream()
-                    .filter(node -> ports.get(node).join() != PortState.RESPONDS)
-                    .toList();
+
+            Map<Node, PortState> ports = new LinkedHashMap<>();
+            checks.forEach((node, check) -> ports.put(node, check.join()));
+            return ports;
         }
 
         /** Asks a node once, on a connection of its own. Another Kafka node on its port doesn't count. */
@@ -4397,7 +4537,7 @@ public class PerfTest implements Callable<Integer> {
         /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
         public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
                 throws Failure, InterruptedException {
-            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            long deadlineNanos = AwakeClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
 
             // An open connection may have been closed since its last use, so a second one gets a chance.
             for (int attempt = 1; attempt <= 2; attempt++) {
@@ -4428,7 +4568,7 @@ public class PerfTest implements Callable<Integer> {
 
         /** With each attempt, the client moves on to the next IP address of the host. */
         private void connect(long deadlineNanos) throws Failure, InterruptedException {
-            long startNanos = System.nanoTime();
+            long startNanos = AwakeClock.nanoTime();
             int failures = 0;
             while (!network.ready(node, Time.SYSTEM.milliseconds())) {
                 poll(deadlineNanos);
@@ -4438,11 +4578,11 @@ public class PerfTest implements Callable<Integer> {
                     network.close(node.idString());
                     throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
                 } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                    long failedNanos = System.nanoTime();
+                    long failedNanos = AwakeClock.nanoTime();
                     Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
 
                     // A slow refusal, or a proxy that drops every connection, isn't a held connection.
-                    long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                    long refusalNanos = problem.state().acceptsConnections() ? 0 : AwakeClock.nanoTime() - failedNanos;
                     wasDisconnected |= !hasFailedToConnect
                             && problem.state() != PortState.NO_ROUTE
                             && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
@@ -4466,7 +4606,7 @@ public class PerfTest implements Callable<Integer> {
         private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
-            } else if (System.nanoTime() - deadlineNanos > 0) {
+            } else if (AwakeClock.nanoTime() - deadlineNanos > 0) {
                 network.close(node.idString());
                 throw new Failure(Endpoint.SILENT);
             }
@@ -5363,7 +5503,7 @@ public class PerfTest implements Callable<Integer> {
             StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
             try {
                 diagnosis.readMetadata();
-                return diagnosis.describeCause(diagnosis.findSilentAddresses(), clientFinding);
+                return diagnosis.describeCause(diagnosis.checkBrokers(), clientFinding);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return "The search for the cause was interrupted.";
@@ -5410,7 +5550,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
-        private List<String> findSilentAddresses() {
+        private Map<Node, PortState> checkBrokers() {
             List<Node> nodes = new ArrayList<>(brokers);
             if (partitions.isEmpty()) {
                 nodes.addAll(0, Endpoint.parse(clients.addresses()));
@@ -5419,14 +5559,19 @@ public class PerfTest implements Callable<Integer> {
                         .noneMatch(partition -> partition.replicas().contains(node.id())));
             }
 
-            return NodeClient.findSilent(clients, nodes, probeTimeoutMs).stream()
+            return NodeClient.checkAll(clients, nodes, probeTimeoutMs);
+        }
+
+        private static List<String> addressesWith(Map<Node, PortState> ports, Predicate<PortState> condition) {
+            return ports.keySet().stream()
+                    .filter(node -> condition.test(ports.get(node)))
                     .map(Endpoint::address)
                     .distinct()
                     .toList();
         }
 
         /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-        private String describeCause(List<String> silentAddresses, Optional<String> clientFinding) {
+        private String describeCause(Map<Node, PortState> ports, Optional<String> clientFinding) {
             List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
             List<String> sentences = new ArrayList<>();
             describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
@@ -5438,8 +5583,14 @@ public class PerfTest implements Callable<Integer> {
                 }
             }
 
-            if (!silentAddresses.isEmpty()) {
-                sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
+            List<String> silent = addressesWith(ports, PortState::hasFailed);
+            if (!silent.isEmpty()) {
+                sentences.add("There is no response from " + Phrases.firstOf(silent, MAX_NAMES) + ".");
+            }
+            List<String> rejecting = addressesWith(ports, PortState.REJECTS::equals);
+            if (!rejecting.isEmpty()) {
+                sentences.add("The credentials or the TLS handshake are rejected at "
+                        + Phrases.firstOf(rejecting, MAX_NAMES) + ".");
             }
             clientFinding.ifPresent(sentences::add);
             if (isTopicMissing) {

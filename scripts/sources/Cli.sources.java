@@ -1,8 +1,10 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
 //SOURCES ../lib/core/cli/ArgumentExpander.java
+//SOURCES ../lib/core/cli/AwakeClock.java
 //SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Clients.java
+//SOURCES ../lib/core/cli/ClusterChoice.java
 //SOURCES ../lib/core/cli/ConnectedAdmin.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/Contact.java

@@ -22,6 +22,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.kafka.PortState;
 import support.PlantedBrokers;
 import support.Terminal;
 import support.TestCluster;
@@ -435,7 +436,9 @@ class KillNodeTest {
             int port = sevenAndEight.server.getLocalPort();
             var clients = new Clients(new Properties(), TestCluster.PATIENCE, "test");
             List<Node> nodes = List.of(new Node(3, "localhost", port), new Node(7, "localhost", port));
-            assertEquals(nodes.subList(0, 1), NodeClient.findSilent(clients, nodes, clients.timeoutMs()));
+            assertEquals(
+                    Map.of(nodes.get(0), PortState.SILENT, nodes.get(1), PortState.RESPONDS),
+                    NodeClient.checkAll(clients, nodes, clients.timeoutMs()));
         }
     }
 }

@@ -37,6 +37,7 @@ public final class PlantedIncident {
                 Set.of(),
                 Set.of(1, 2),
                 Set.of(),
+                Set.of(),
                 new WatchIsr.Topics(topics, partitions, Set.of(), List.of()),
                 List.of(recoveries));
     }

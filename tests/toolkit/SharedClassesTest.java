@@ -16,10 +16,10 @@ class SharedClassesTest {
     private static final Pattern NESTED_TYPE = Pattern.compile("(?m)^    public (?:[a-z]+ )+([A-Z][a-z]\\w+)");
 
     private static final String IN_EVERY_SCRIPT =
-            "ArgumentExpander Clients ClusterNodes ConnectionOptions Contact ControlCharacters Daemons"
-                    + " Endpoint EventFile Exit Failures HelpLayout InputParser Invocation KafkaSecrets LabCluster"
-                    + " MaskedStream NodeClient NodeView Output PortState Runner SecretValue Secrets"
-                    + " StandardStream TerminalWidth";
+            "ArgumentExpander AwakeClock Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
+                    + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
+                    + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
+                    + " Secrets StandardStream TerminalWidth";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({

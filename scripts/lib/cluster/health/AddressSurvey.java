@@ -89,10 +89,7 @@ final class AddressSurvey {
 
     private static List<NodeProblem> toProblems(List<AddressView> clusters) {
         boolean shareId = clusters.stream()
-                        .map(each -> each.view().clusterId())
-                        .distinct()
-                        .count()
-                == 1;
+                .noneMatch(each -> each.view().isOtherCluster(clusters.get(0).view()));
         NodeProblem.Kind kind = shareId ? NodeProblem.Kind.SEPARATE_QUORUM : NodeProblem.Kind.SEPARATE_CLUSTER;
         return clusters.stream()
                 .map(each -> new NodeProblem(kind, each.node(), each.address()))
@@ -132,8 +129,7 @@ final class AddressSurvey {
                     .toList();
             boolean isOwner = owners.isEmpty() || owners.stream().anyMatch(node -> seen.mayComeFrom(node.id()));
             boolean isBootstrap = client.node.id() < 0;
-            boolean isSameCluster = seen.clusterId().equals(reference.clusterId());
-            return !seen.isController() && isOwner && (isBootstrap || isSameCluster);
+            return !seen.isController() && isOwner && (isBootstrap || !seen.isOtherCluster(reference));
         }
 
         private Optional<QuorumSample> describeQuorum() throws NodeClient.Failure, InterruptedException {

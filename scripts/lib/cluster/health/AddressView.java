@@ -23,9 +23,7 @@ record AddressView(String address, NodeView view, Optional<QuorumSample> first, 
 
     /** Returns true if no timing can explain the difference. */
     boolean isSeparateFrom(AddressView other) {
-        String ownId = view.clusterId();
-        String otherId = other.view.clusterId();
-        if (!ownId.isEmpty() && !otherId.isEmpty() && !ownId.equals(otherId)) {
+        if (view.isOtherCluster(other.view)) {
             return true;
         } else if (second.isPresent() && other.second.isPresent()) {
             return Collections.disjoint(
@@ -43,12 +41,18 @@ record AddressView(String address, NodeView view, Optional<QuorumSample> first, 
 
         QuorumSample own = second.orElseThrow();
         QuorumSample theirs = other.second.orElseThrow();
-        boolean isSameLeader =
-                own.leader() == theirs.leader() && Set.copyOf(own.endpoints()).equals(Set.copyOf(theirs.endpoints()));
+        boolean isSameLeader = own.leader() == theirs.leader() && !haveOtherEndpoints(own, theirs);
         return isSeparateFrom(other)
                 || (own.epoch() == theirs.epoch() && !isSameLeader)
                 || BY_AGE.compare(own, other.first.orElseThrow()) < 0
                 || BY_AGE.compare(theirs, first.orElseThrow()) < 0;
+    }
+
+    /** A broker before version 3.9 reports no endpoints, even if its controller has them. */
+    private static boolean haveOtherEndpoints(QuorumSample own, QuorumSample theirs) {
+        return !own.endpoints().isEmpty()
+                && !theirs.endpoints().isEmpty()
+                && !Set.copyOf(own.endpoints()).equals(Set.copyOf(theirs.endpoints()));
     }
 
     List<Integer> brokers() {

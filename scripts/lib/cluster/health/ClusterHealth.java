@@ -67,6 +67,30 @@ public record ClusterHealth(
                 links.orElse(LinkFaults.NONE));
     }
 
+    /** Returns the model while a node is down. If it is the leader, the voters' own addresses begin to matter. */
+    ImpactModel modelWithout(int node, Set<Integer> downBrokers) {
+        ImpactModel during = model(downBrokers).without(List.of(node));
+        Set<Integer> downVoters = new TreeSet<>(during.downVoters());
+        if (node == quorum.controller()) {
+            downVoters.addAll(nodesWithProblem(Kind::hindersElection));
+        }
+        return new ImpactModel(
+                during.voters(),
+                during.caughtUpVoters(),
+                during.controller(),
+                downVoters,
+                during.downBrokers(),
+                during.links());
+    }
+
+    /** Returns how many more voters can fail, even if the leader is among them. */
+    int spareVoters() {
+        int spare = quorum.spareVoters();
+        return spare < 0
+                ? spare
+                : Math.max(0, spare - nodesWithProblem(Kind::hindersElection).size());
+    }
+
     /** Returns the cut links, such as "1->2". A node problem is more useful, so they are omitted if there is one. */
     List<String> unexplainedCuts() {
         return links.filter(known -> nodeProblems.isEmpty()).stream()
@@ -158,6 +182,13 @@ public record ClusterHealth(
                 .toList();
         if (!neededWithDiskProblem.isEmpty()) {
             return "see to the disk of node " + HealthText.joinIds(neededWithDiskProblem);
+        }
+
+        List<Integer> neededTwins = needed.stream()
+                .filter(nodesWithProblem(Kind.DUPLICATE_ID::equals)::contains)
+                .toList();
+        if (!neededTwins.isEmpty()) {
+            return "stop the second process of node " + HealthText.joinIds(neededTwins);
         }
 
         if (hasLeader && needed.isEmpty()) {

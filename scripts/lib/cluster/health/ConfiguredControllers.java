@@ -40,8 +40,9 @@ final class ConfiguredControllers {
 
         String status = responsiveCount + " of " + controllers.size() + " controllers responded";
         String target = unresponsive.size() == 1 ? "the controller at " : "the controllers at ";
-        String advice =
-                unresponsive.isEmpty() ? "Check their logs" : "Start " + target + String.join(", ", unresponsive);
+        String advice = unresponsive.isEmpty()
+                ? "Check their logs"
+                : "Start " + target + String.join(", ", unresponsive) + ", unless only a firewall is in the way";
         return Optional.of("No active controller was found. " + status + ". " + advice);
     }
 

@@ -3,7 +3,9 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.internals.Topic;
 import scripts.lib.cluster.health.BlockedTopic.InternalTopic;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Phrases;
 import scripts.lib.core.kafka.PartitionReplicas;
 
@@ -21,7 +23,8 @@ final class FailoverNotes {
             List<PartitionReplicas> partitions,
             List<Integer> servingBrokers,
             List<InternalTopic> plannedWithOneReplica,
-            Set<String> unclean) {
+            Set<String> unclean,
+            KafkaTools tools) {
         List<String> notes = new ArrayList<>();
         for (InternalTopic topic : InternalTopic.values()) {
             String effect = " only one replica, so " + topic.feature + " can stop if one broker fails. ";
@@ -35,6 +38,19 @@ final class FailoverNotes {
             }
         }
 
+        List<String> unreplicated = partitions.stream()
+                .filter(partition -> partition.replicas().size() == 1 && !Topic.isInternal(partition.topic()))
+                .map(partition -> Cli.printable(partition.topic()))
+                .distinct()
+                .toList();
+        if (!unreplicated.isEmpty() && servingBrokers.size() > 1) {
+            boolean isOne = unreplicated.size() == 1;
+            notes.add((isOne ? "Topic " : "Topics ") + Phrases.firstOf(unreplicated, MAX_NAMES)
+                    + (isOne ? " has" : " have")
+                    + " only one replica, so a partition goes offline if its broker fails. Add replicas with"
+                    + " kafka-reassign-partitions.sh.");
+        }
+
         if (!unclean.isEmpty()) {
             notes.add("An unclean election can destroy acknowledged records in " + Phrases.firstOf(unclean, MAX_NAMES)
                     + ". To prevent that, set unclean.leader.election.enable=false.");
@@ -45,10 +61,8 @@ final class FailoverNotes {
                 .count();
         if (displaced > 0) {
             notes.add("In " + HealthText.count(displaced, "partition") + ", the leader hasn't moved back to the"
-                    + " preferred replica. By default, Kafka does"
-                    + " that every five minutes. To do it now, use"
-                    + " kafka-leader-election.sh with --election-type"
-                    + " preferred.");
+                    + " preferred replica. By default, Kafka does that every five minutes. To do it now, run: "
+                    + tools.electPreferredLeaders());
         }
         return notes;
     }

@@ -3,6 +3,7 @@ package scripts.lib.cluster.health;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
@@ -47,6 +48,10 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
     /** Returns how long to watch a quorum that keeps electing new leaders. An undisturbed observation ends sooner. */
     Duration observationLimit() {
         return Collections.max(List.of(common.options.timeout, MIN_OBSERVATION_LIMIT));
+    }
+
+    KafkaTools tools() {
+        return new KafkaTools(common.clients().addresses(), Optional.ofNullable(common.options.commandConfig));
     }
 
     /** The caller closes the client. */

@@ -18,6 +18,8 @@ import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ClusterChoice;
 import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.Endpoint;
@@ -52,8 +54,19 @@ public final class HealthQuery {
 
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
     public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
+        try {
+            return runFrom(common.clients(), common, nodeToRestart, dataDir);
+        } catch (ClusterChoice.Ambiguous e) {
+            // The survey of the addresses reports the other clusters.
+            Clients one = common.clients().with(Map.of("bootstrap.servers", e.addresses.get(0)));
+            return runFrom(one, common, nodeToRestart, dataDir);
+        }
+    }
+
+    private static ClusterHealth runFrom(
+            Clients bootstrap, Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
-        try (ClusterObserver observer = ClusterObserver.open(common.clients(), ClusterObserver.Scope.QUORUM)) {
+        try (ClusterObserver observer = ClusterObserver.open(bootstrap, ClusterObserver.Scope.QUORUM)) {
             // The first broker may be isolated. The quorum is then late, and the observer finds a current one.
             Node source = observer.await(ClusterState::isConclusive, SOURCE_SEARCH_LIMIT).usableBrokers().stream()
                     .findFirst()
@@ -109,11 +122,12 @@ public final class HealthQuery {
 
         boolean areAllTopicsKnown =
                 unchecked.isEmpty() && partitions.unchecked().isEmpty();
+        Map<Node, PortState> controllerPorts = quorumQuery.controllerPorts(quorum.liveVoters());
         NodeDiagnosis nodes = new NodeDiagnosis(new Evidence(
                 quorum,
                 quorumQuery::progressOf,
                 brokers,
-                checkControllerPorts(quorum, quorumQuery),
+                byVoter(controllerPorts),
                 partitions.partitions(),
                 areAllTopicsKnown));
         unchecked.addAll(nodes.unchecked());
@@ -126,7 +140,17 @@ public final class HealthQuery {
         List<NodeProblem> problems = new ArrayList<>(nodes.problems());
         problems.replaceAll(quorumQuery::explain);
         problems.addAll(logDirs.problems());
+        problems.addAll(quorumQuery.findDuplicateIds());
+        VoterAddresses addresses = new VoterAddresses(quorum, controllerPorts);
+        problems.addAll(addresses.problems());
+
+        KafkaTools tools = connection.tools();
+        problems.replaceAll(tools::addCommand);
         problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
+
+        List<String> notes =
+                FailoverNotes.of(partitions.partitions(), serving, internal.withOneReplica(), unclean, tools);
+        addresses.assumption().ifPresent(notes::add);
         return new ClusterHealth(
                 quorum,
                 nodes.brokers(),
@@ -137,17 +161,13 @@ public final class HealthQuery {
                 unchecked,
                 LocalLinks.read(dataDir, brokerQuery.clusterId()),
                 unclean,
-                FailoverNotes.of(partitions.partitions(), serving, internal.withOneReplica(), unclean));
+                notes);
     }
 
-    private Map<Integer, ControllerPort> checkControllerPorts(QuorumHealth quorum, QuorumQuery quorumQuery) {
+    private static Map<Integer, ControllerPort> byVoter(Map<Node, PortState> controllerPorts) {
         Map<Integer, ControllerPort> ports = new TreeMap<>();
-        for (int id : quorum.absentVoters()) {
-            quorumQuery.endpointOf(id).ifPresent(node -> {
-                boolean isOpen = Endpoint.knock(node) == PortState.OPEN;
-                ports.put(id, new ControllerPort(Endpoint.address(node), isOpen));
-            });
-        }
+        controllerPorts.forEach((node, port) ->
+                ports.put(node.id(), new ControllerPort(Endpoint.address(node), port == PortState.OPEN)));
         return ports;
     }
 

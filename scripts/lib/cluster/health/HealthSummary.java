@@ -73,11 +73,15 @@ final class HealthSummary {
         if (nodes.isEmpty() || isCoveredByLossMessage) {
             return Optional.empty();
         }
+        if (kind.hindersElection() && health.spareVoters() == 0) {
+            return Optional.of(
+                    kind.describe(nodes) + ", so the quorum can't survive the loss of the active controller");
+        }
         return Optional.of(kind.describe(nodes) + (kind.isVoterProblem() ? spareVotersClause() : ""));
     }
 
     private String spareVotersClause() {
-        int spare = health.quorum().spareVoters();
+        int spare = health.spareVoters();
         if (spare < 0) {
             return ", so a majority of the voters is missing";
         }

@@ -21,7 +21,7 @@ final class NodeDiagnosis {
     /**
      * Everything that the queries found out about the nodes.
      *
-     * @param controllerPorts the result of a connection attempt to each absent voter whose address is known
+     * @param controllerPorts the result of a connection attempt to each voter whose address is known
      * @param areAllTopicsKnown whether {@code partitions} is provably complete
      */
     record Evidence(

@@ -9,21 +9,40 @@ import java.util.stream.Collectors;
 /**
  * A problem that the health check found on a node.
  *
- * @param location the node's address, the path of a log directory, or a replaced voter's old directory ID
+ * @param location the node's address, the path of a log directory, or the directory IDs that the problem concerns
+ * @param advice the suggested fix, such as "start node 2"
  */
-public record NodeProblem(Kind kind, int node, String location) {
+public record NodeProblem(Kind kind, int node, String location, String advice) {
+    /** Kafka can't merge metadata logs. If the nodes only get the same voters, their brokers no longer start. */
+    private static final String MERGE_ADVICE = "list only one cluster in -b. Merging them destroys all topics and"
+            + " records: stop the nodes, delete their log directories, give each its own node.id and the same"
+            + " controller.quorum.voters or --initial-controllers, and format them with one cluster ID";
+
+    private static final String VOTER_ADDRESS_ADVICE = "correct the controller address of node %d in"
+            + " advertised.listeners, or in every node's controller.quorum.voters";
+
+    public NodeProblem(Kind kind, int node, String location) {
+        this(kind, node, location, String.format(Locale.ROOT, kind.adviceFormat, node));
+    }
+
     /** The kinds of problems, with the most severe first. Their names appear in the output and in events. */
     public enum Kind {
         SEPARATE_CLUSTER(
                 "broker",
                 "exists in several separate clusters, which have different IDs",
                 "belong to separate clusters, which have different IDs",
-                "list only one cluster in -b, or format all nodes with the same cluster ID and voters"),
+                MERGE_ADVICE),
         SEPARATE_QUORUM(
                 "broker",
                 "exists in several separate clusters, each with its own quorum",
                 "belong to separate clusters, each with its own quorum",
-                "give each node its own node.id, and the same controller.quorum.voters or --initial-controllers"),
+                MERGE_ADVICE),
+        DUPLICATE_ID(
+                "node",
+                "runs twice, because two processes have the same node.id",
+                "run twice, because several processes have the same node.id",
+                "stop the process that shouldn't be node %d, give it an unused node.id, and delete and format its log"
+                        + " directories, which destroys its data. Its meta.properties has one of these directory IDs"),
         WRONG_ADDRESS(
                 "broker",
                 "advertises an address that leads to another node",
@@ -44,8 +63,7 @@ public record NodeProblem(Kind kind, int node, String location) {
                 "voter",
                 "has lost its vote because its directory ID has changed",
                 "have lost their votes because their directory IDs have changed",
-                "use kafka-metadata-quorum.sh to run remove-controller with --controller-id %1$d and"
-                        + " --controller-directory-id=%2$s, and then add-controller on node %1$d"),
+                "remove voter %d from the quorum, and add it again"),
         ABSENT_VOTER(
                 "voter",
                 "does not follow the active controller",
@@ -56,6 +74,16 @@ public record NodeProblem(Kind kind, int node, String location) {
                 "is behind on the metadata log",
                 "are behind on the metadata log",
                 "wait for node %d to catch up"),
+        UNREACHABLE_VOTER(
+                "voter",
+                "advertises a controller port that refuses connections",
+                "advertise controller ports that refuse connections",
+                VOTER_ADDRESS_ADVICE),
+        SHARED_VOTER_ADDRESS(
+                "voter",
+                "advertises the same controller address as another voter",
+                "advertise the same controller address as another voter",
+                VOTER_ADDRESS_ADVICE),
         DEAD_BROKER("broker", "is dead", "are dead", "start node %d"),
         SILENT_BROKER("broker", "isn't responding", "aren't responding", "resume or restart node %d"),
         FENCED_BROKER(
@@ -79,7 +107,7 @@ public record NodeProblem(Kind kind, int node, String location) {
                 "broker",
                 "is down and holds no replicas, but is still registered",
                 "are down and hold no replicas, but are still registered",
-                "if it is retired: kafka-cluster.sh unregister --id %d");
+                "unregister node %d if it is retired");
 
         private final String role;
         private final String singular;
@@ -106,6 +134,11 @@ public record NodeProblem(Kind kind, int node, String location) {
             return this == DEAD_VOTER || this == REPLACED_VOTER || this == ABSENT_VOTER || this == LAGGING_VOTER;
         }
 
+        /** Returns true if the voter follows the current leader, but couldn't help to elect another. */
+        boolean hindersElection() {
+            return this == UNREACHABLE_VOTER || this == SHARED_VOTER_ADDRESS;
+        }
+
         boolean isDiskProblem() {
             return this == OFFLINE_DIRECTORY || this == FULL_DISK;
         }
@@ -130,8 +163,7 @@ public record NodeProblem(Kind kind, int node, String location) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the suggested fix, such as "start node 2". */
-    String advice() {
-        return String.format(Locale.ROOT, kind.adviceFormat, node, location);
+    NodeProblem withAdvice(String other) {
+        return new NodeProblem(kind, node, location, other);
     }
 }

@@ -1,6 +1,9 @@
 package scripts.lib.cluster.health;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.kafka.QuorumSample.Replica;
 
@@ -43,15 +46,45 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
             return Progress.CAUGHT_UP;
         }
 
-        boolean isFetching =
-                replica.lastFetchMs() > provingTimeMs && last.timeMs() - replica.lastFetchMs() < MAX_LAG_MS;
+        boolean isFetching = hasFetchedSinceStart(replica) && last.timeMs() - replica.lastFetchMs() < MAX_LAG_MS;
         return isFetching ? Progress.BEHIND : Progress.SILENT;
     }
 
     /** Returns true if watching any longer is unlikely to change the result. */
     boolean isComplete() {
+        boolean areNamesakesSettled =
+                namesakes().allMatch(replica -> hasFetchedSinceStart(replica) || !last.isRecent(replica.lastFetchMs()));
         return durationMs() >= MAX_DURATION_MS
-                || last.fetchedSince(QuorumSample.NEVER).stream().allMatch(this::isSettled);
+                || (areNamesakesSettled
+                        && last.fetchedSince(QuorumSample.NEVER).stream().allMatch(this::isSettled));
+    }
+
+    /** The leader also keeps listing a node's replaced disk for minutes, so each entry must prove that it is alive. */
+    List<NodeProblem> findDuplicateIds() {
+        Map<Integer, List<String>> directoriesByNode = namesakes()
+                .filter(this::hasFetchedSinceStart)
+                .collect(Collectors.groupingBy(
+                        Replica::id,
+                        Collectors.mapping(replica -> replica.directoryId().toString(), Collectors.toList())));
+        return directoriesByNode.entrySet().stream()
+                .filter(node -> node.getValue().size() > 1)
+                .map(node -> new NodeProblem(
+                        NodeProblem.Kind.DUPLICATE_ID, node.getKey(), String.join(",", node.getValue())))
+                .toList();
+    }
+
+    /** Returns the entries that share their node ID with an entry for another directory. */
+    private Stream<Replica> namesakes() {
+        List<Replica> all =
+                Stream.concat(last.voters().stream(), last.observers().stream()).toList();
+        return all.stream()
+                .filter(replica -> all.stream()
+                        .anyMatch(other -> other.id() == replica.id()
+                                && !other.directoryId().equals(replica.directoryId())));
+    }
+
+    private boolean hasFetchedSinceStart(Replica replica) {
+        return replica.lastFetchMs() > first.timeMs() + QuorumSample.HELD_FETCH_MS;
     }
 
     /** Only the voters that are provably alive and caught up count as live. */

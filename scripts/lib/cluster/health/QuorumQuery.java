@@ -1,6 +1,7 @@
 package scripts.lib.cluster.health;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +11,6 @@ import org.apache.kafka.common.Node;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClusterObserver;
-import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
@@ -23,7 +23,13 @@ final class QuorumQuery {
     private final Admin admin;
     private final List<Unchecked> unchecked = new ArrayList<>();
 
+    private final PortKnocks firstKnocks = new PortKnocks();
+
     private List<Node> voters = List.of();
+
+    /** The voters' controller endpoints, as far as they are known. A voter can have several. */
+    private List<Node> endpoints = List.of();
+
     private Optional<QuorumObservation> observation = Optional.empty();
 
     QuorumQuery(HealthConnection connection, ClusterObserver observer, Admin admin) {
@@ -34,6 +40,15 @@ final class QuorumQuery {
 
     /** Queries the quorum. Call this before the other methods. */
     QuorumHealth run() throws InterruptedException {
+        // Before version 3.9, only a broker's settings have the voters' addresses.
+        if (observer.judge()
+                .activeQuorum()
+                .filter(quorum ->
+                        quorum.voters().size() > 1 && quorum.endpoints().isEmpty())
+                .isPresent()) {
+            observer.awaitVoters();
+        }
+
         ClusterState state = observer.await(this::follow, connection.observationLimit());
         voters = state.voters();
         observation = observation.filter(QuorumObservation::isComplete);
@@ -75,15 +90,37 @@ final class QuorumQuery {
                 .orElse(problem);
     }
 
-    /** Returns the voter's controller endpoint, if it is known. */
-    Optional<Node> endpointOf(int voterId) {
-        return voters.stream()
-                .filter(voter -> voter.id() == voterId && !voter.isEmpty())
-                .findFirst();
+    List<NodeProblem> findDuplicateIds() {
+        return observation.map(QuorumObservation::findDuplicateIds).orElse(List.of());
+    }
+
+    /**
+     * Returns how each known controller endpoint reacts to a connection. A voter may have started or stopped while it
+     * was watched, so a refusal is tried again, and so is the port of a voter that isn't alive.
+     */
+    Map<Node, PortState> controllerPorts(List<Integer> liveVoters) {
+        List<Node> doubtful = endpoints.stream()
+                .filter(node -> !liveVoters.contains(node.id()) || firstKnocks.stateOf(node) == PortState.CLOSED)
+                .toList();
+        PortKnocks secondKnocks = new PortKnocks().start(doubtful);
+
+        Map<Node, PortState> ports = new LinkedHashMap<>();
+        for (Node endpoint : endpoints) {
+            ports.put(endpoint, (doubtful.contains(endpoint) ? secondKnocks : firstKnocks).stateOf(endpoint));
+        }
+        return ports;
     }
 
     /** Returns true once each node's state is clear. An election restarts the comparison of the samples. */
     private boolean follow(ClusterState state) {
+        endpoints = state.activeQuorum()
+                .map(QuorumSample::endpoints)
+                .filter(reported -> !reported.isEmpty())
+                .orElse(state.voters().stream()
+                        .filter(voter -> !voter.isEmpty())
+                        .toList());
+        firstKnocks.start(endpoints);
+
         Optional<QuorumSample> first = observation.map(QuorumObservation::first);
         observation = state.activeQuorum()
                 .map(last -> new QuorumObservation(
@@ -104,8 +141,8 @@ final class QuorumQuery {
 
     private QuorumHealth lostQuorum(ClusterState state) throws InterruptedException {
         var none = new FindController.NoController(
-                state.votersWhosePort(port -> port == PortState.RESPONDS),
-                state.votersWhosePort(port -> port != PortState.RESPONDS),
+                state.votersWhosePort(PortState::hasResponded),
+                state.votersWhosePort(port -> !port.hasResponded()),
                 state.isLostAtTimeout());
         String message = FindController.explain(none).replaceFirst("\\.$", "");
         if (voters.isEmpty()) {
@@ -113,9 +150,8 @@ final class QuorumQuery {
                     new ConfiguredControllers(admin, connection).describeLoss().orElse(message);
         }
 
-        Map<Integer, PortState> controllerPorts = new TreeMap<>();
-        voters.forEach(voter -> controllerPorts.put(voter.id(), Endpoint.knock(voter)));
-        return QuorumHealth.lost(
-                ClusterNodes.ids(voters), ClusterNodes.ids(none.responding()), controllerPorts, message);
+        Map<Integer, PortState> portsByVoter = new TreeMap<>();
+        controllerPorts(List.of()).forEach((voter, port) -> portsByVoter.put(voter.id(), port));
+        return QuorumHealth.lost(ClusterNodes.ids(voters), ClusterNodes.ids(none.responding()), portsByVoter, message);
     }
 }

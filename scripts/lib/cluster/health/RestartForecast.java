@@ -46,18 +46,20 @@ public record RestartForecast(
             return new RestartForecast(node, false, health, List.of(), List.of(state));
         }
 
-        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.model(health.downBrokers()));
+        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.downBrokers());
 
         // The replicas on a failed disk stay in the ISR until the controller reacts.
         Set<Integer> doubtful = health.nodesWithProblem(Kind.OFFLINE_DIRECTORY::equals);
+
+        // Two processes with one ID can displace each other from the ISR.
+        doubtful.addAll(health.nodesWithProblem(Kind.DUPLICATE_ID::equals));
         doubtful.addAll(health.uncertainBrokers());
         Set<Integer> possiblyDown = new TreeSet<>(health.downBrokers());
         possiblyDown.addAll(doubtful);
         if (!isBrokerDown) {
             possiblyDown.remove(node);
         }
-        if (unwritable.isEmpty()
-                && !findUnwritable(health, node, health.model(possiblyDown)).isEmpty()) {
+        if (unwritable.isEmpty() && !findUnwritable(health, node, possiblyDown).isEmpty()) {
             String subject = "the state of " + HealthText.nodes("broker", doubtful);
             unchecked.add(Unchecked.of(subject, "writes with acks=all depend on it"));
         }
@@ -105,8 +107,9 @@ public record RestartForecast(
     }
 
     /** Other partitions can be affected too, if their brokers can't reach the next active controller. */
-    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, ImpactModel now) {
-        ImpactModel during = now.without(List.of(node));
+    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, Set<Integer> downBrokers) {
+        ImpactModel now = health.model(downBrokers);
+        ImpactModel during = health.modelWithout(node, downBrokers);
         boolean isServing = !now.downBrokers().contains(node);
         return health.partitions().stream()
                 .filter(partition -> (isServing && partition.replicas().contains(node)) || partition.isWritableIn(now))
@@ -115,7 +118,7 @@ public record RestartForecast(
     }
 
     private static boolean dependsOnSlowLinks(ClusterHealth health, int node) {
-        ImpactModel expected = health.model(health.downBrokers()).without(List.of(node));
+        ImpactModel expected = health.modelWithout(node, health.downBrokers());
         ImpactModel worstCase = expected.withSlowLinksCut();
         return expected.hasQuorum() != worstCase.hasQuorum()
                 || health.partitions().stream()
@@ -123,7 +126,7 @@ public record RestartForecast(
     }
 
     private ImpactModel duringRestart() {
-        return health.model(health.downBrokers()).without(List.of(node));
+        return health.modelWithout(node, health.downBrokers());
     }
 
     boolean quorumHolds() {
@@ -230,7 +233,9 @@ public record RestartForecast(
 
     private String describeRemainingVoters() {
         ImpactModel during = duringRestart();
-        boolean isSplit = during.connectedVoters() < during.remainingVoters().size();
+        ImpactModel withRightAddresses = health.model(health.downBrokers()).without(List.of(node));
+        boolean isSplit =
+                during.connectedVoters() < withRightAddresses.remainingVoters().size();
         return ", with " + during.connectedVoters() + " of " + during.voters().size() + " voters left"
                 + (isSplit ? " that can reach each other" : "");
     }

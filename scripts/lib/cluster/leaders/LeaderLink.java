@@ -9,6 +9,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
+import scripts.lib.core.cli.AwakeClock;
 import scripts.lib.core.cli.NetworkClients;
 import scripts.lib.core.cli.RoundTrip;
 
@@ -69,7 +70,7 @@ final class LeaderLink {
     /** Whether the last request has no answer yet. */
     boolean pending;
 
-    long askedAt = System.nanoTime() - CALM;
+    long askedAt = AwakeClock.nanoTime() - CALM;
     /** Whether it has answered on this connection, the last request in time. */
     boolean live;
     /** Whether it has refused a connection, or the credentials, and has never answered. */
@@ -136,7 +137,7 @@ final class LeaderLink {
             disconnected();
         } else if (answer != null) {
             take(answer);
-        } else if (kind != Kind.BY_BROKER && isSilent(System.nanoTime())) {
+        } else if (kind != Kind.BY_BROKER && isSilent(AwakeClock.nanoTime())) {
             lost();
         }
     }
@@ -179,7 +180,7 @@ final class LeaderLink {
      * for long.
      */
     Instant asked() {
-        long nanos = System.nanoTime() - askedAt;
+        long nanos = AwakeClock.nanoTime() - askedAt;
         if (kind != Kind.CONTROLLER || nanos >= SILENT) return null;
         return Instant.now().minusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
     }

@@ -3,6 +3,7 @@ package scripts.lib.cluster.leaders;
 import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.AwakeClock;
 
 /** The active controller and the partitions, from answers that may be stale. Reports each change. */
 final class LeaderView {
@@ -32,7 +33,7 @@ final class LeaderView {
     private int controller = -1;
     private int epoch = -1;
     private boolean reported;
-    private long changedAt = System.nanoTime();
+    private long changedAt = AwakeClock.nanoTime();
 
     LeaderView(Changes changes) {
         this.changes = changes;
@@ -61,7 +62,7 @@ final class LeaderView {
         reported = true;
         controller = node;
         epoch = leaderEpoch;
-        changedAt = System.nanoTime();
+        changedAt = AwakeClock.nanoTime();
         changes.controller(node, epoch, askedAt);
     }
 
@@ -76,7 +77,7 @@ final class LeaderView {
      */
     void seePartition(int broker, TopicPartition partition, Leader seen) {
         Map<TopicPartition, Leader> view = views.computeIfAbsent(broker, b -> new HashMap<>());
-        long now = System.nanoTime();
+        long now = AwakeClock.nanoTime();
         boolean isNew = isNew(partition, seen, view.get(partition));
         if (isNew && seen.equals(replaced.get(partition)) && now - knownSince.get(partition) < LAG) return;
         view.put(partition, seen);

@@ -23,6 +23,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
+import scripts.lib.core.cli.AwakeClock;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RoundTrip;
@@ -54,6 +55,11 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private NetworkClient client;
     private RoundTrip roundTrip = new RoundTrip(0);
     private int partitionsPerResponse;
+    private String clusterId;
+
+    /** The brokers on whose ports another cluster responds. */
+    private final Set<Integer> takenPorts = new HashSet<>();
+
     private final Set<String> missingTopics = new HashSet<>();
 
     /** Whether controllers are asked for the quorum's leader, not brokers. */
@@ -76,7 +82,9 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         try (Admin admin = common.admin();
                 NetworkClient opened = LeaderLink.client(common.client(), roundTrip)) {
             client = opened;
-            admin.describeCluster().nodes().get().forEach(broker -> add(LeaderLink.Kind.BROKER, broker));
+            var cluster = admin.describeCluster();
+            clusterId = cluster.clusterId().get();
+            cluster.nodes().get().forEach(broker -> add(LeaderLink.Kind.BROKER, broker));
             addControllers(admin);
             admin.close();
             while (!isUnread.getAsBoolean()) {
@@ -161,7 +169,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     /** Sends the requests that are due, then waits for an answer, a closed connection, or the next due request. */
     private void look() {
-        long now = System.nanoTime();
+        long now = AwakeClock.nanoTime();
         long wake = now + LeaderLink.CALM;
         boolean patient = now - view.changedAt() < PATIENCE;
         boolean askForController = isLeaderless(now);
@@ -212,9 +220,15 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void answered(LeaderLink link, AbstractResponse response) {
+        int id = link.node.id();
         if (response instanceof MetadataResponse metadata) {
-            see(link.node.id(), metadata);
-        } else {
+            if (clusterId == null || metadata.clusterId() == null || clusterId.equals(metadata.clusterId())) {
+                takenPorts.remove(id);
+                see(id, metadata);
+            } else if (takenPorts.add(id)) {
+                common.say("Another cluster responds on the port of node %d, so that node is ignored.", id);
+            }
+        } else if (!takenPorts.contains(id)) {
             see(link, ((DescribeQuorumResponse) response).data());
         }
     }
@@ -251,7 +265,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
      * that still reports it.
      */
     private boolean nobodyNames(int controller) {
-        long now = System.nanoTime();
+        long now = AwakeClock.nanoTime();
         return links.stream()
                 .filter(link -> link.kind == LeaderLink.Kind.BY_BROKER && link.live)
                 .noneMatch(link -> link.named == controller && !link.isSilent(now));

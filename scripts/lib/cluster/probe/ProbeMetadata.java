@@ -43,7 +43,11 @@ final class ProbeMetadata {
         Collection<Node> nodes = admin.describeCluster().nodes().get();
         brokers = nodes.stream().map(Node::id).sorted().toList();
         int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(ALIVE_WITHIN_MS));
-        NodeClient.findSilent(clients, nodes, patience).forEach(node -> silent.add(node.id()));
+        NodeClient.checkAll(clients, nodes, patience).forEach((node, port) -> {
+            if (port.hasFailed()) {
+                silent.add(node.id());
+            }
+        });
         return new ProbeDetail.Brokers(brokers, List.copyOf(silent));
     }
 

@@ -53,7 +53,7 @@ public final class ClusterObserver implements AutoCloseable {
 
     private final Clients clients;
     private final Observations seen;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos = AwakeClock.nanoTime();
     private final Map<Route, NodeLine> lines = new HashMap<>();
 
     /** The lines' threads leave their results here, so that only the polling thread touches the observations. */
@@ -101,6 +101,11 @@ public final class ClusterObserver implements AutoCloseable {
 
     public static ClusterObserver open(Clients clients, Scope scope) {
         return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+    }
+
+    /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
+    public void followNewCluster() {
+        seen.followsNewCluster = true;
     }
 
     /** Polls until the state meets the condition or the time is up, and returns the last state. */
@@ -182,6 +187,7 @@ public final class ClusterObserver implements AutoCloseable {
 
     /** Judges the results that have arrived, without sending anything. */
     public ClusterState judge() {
+        contact.requireMeant();
         while (!results.isEmpty()) {
             results.remove().run();
         }
@@ -268,9 +274,22 @@ public final class ClusterObserver implements AutoCloseable {
         }
     }
 
+    /** The quorum's description has no cluster ID, so a port that another cluster may have taken is asked for it. */
     private void askQuorumAt(Route route) {
         long askedMs = nowMs();
-        start(route, (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs), state -> () -> {});
+        NodeLine.Request trusting = (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs);
+        NodeLine.Request checking = (client, timeoutMs) -> {
+            NodeView view = client.describe(timeoutMs);
+            Runnable result = trusting.send(client, timeoutMs);
+            return () -> {
+                if (seen.isOwn(view)) {
+                    result.run();
+                }
+            };
+        };
+
+        boolean mayBeTaken = route.isController || seen.latestReaction(route.id).hasFailed();
+        start(route, mayBeTaken ? checking : trusting, state -> () -> {});
     }
 
     private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
@@ -373,7 +392,7 @@ public final class ClusterObserver implements AutoCloseable {
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanoTime() - startNanos);
     }
 
     @Override

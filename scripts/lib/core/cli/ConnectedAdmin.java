@@ -11,6 +11,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import scripts.lib.core.kafka.PortState;
 
 /**
  * An admin client that is connected to a broker which responds. It prefers that connection, whereas a new client
@@ -28,7 +29,11 @@ public record ConnectedAdmin(Admin admin, Contact contact) implements AutoClosea
     public static ConnectedAdmin openLasting(Clients clients) {
         return open(clients, contact -> {
             List<Node> known = new ArrayList<>(Endpoint.parse(clients.addresses()));
-            known.removeAll(NodeClient.findSilent(clients, known, contact.extend(PROBE_TIMEOUT_MS)));
+            var ports = NodeClient.checkAll(clients, known, contact.extend(PROBE_TIMEOUT_MS));
+            known.removeIf(node -> ports.get(node) != PortState.RESPONDS
+                    || contact.view()
+                            .isOtherCluster(
+                                    contact.choice().views.getOrDefault(Endpoint.address(node), contact.view())));
             known.add(contact.node());
             String addresses = String.join(
                     ",", known.stream().map(Endpoint::address).distinct().toList());

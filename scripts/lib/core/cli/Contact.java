@@ -14,12 +14,18 @@ import scripts.lib.core.kafka.PortState;
 
 /**
  * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
- * slow handshake, so a late attempt keeps its whole timeout while the next address is tried beside it.
+ * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried beside it.
  *
  * @param handshakeMs how long the node took to connect, authenticate and respond
+ * @param choice the responses of the bootstrap servers
  */
-public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs) implements AutoCloseable {
-    private static final int NEXT_ADDRESS_AFTER_MS = 800;
+public record Contact(Node node, NodeClient client, NodeView view, int handshakeMs, ClusterChoice choice)
+        implements AutoCloseable {
+    private static final int NEXT_BROKER_AFTER_MS = 800;
+
+    /** After the first response, the other bootstrap servers get this long, or half of its time if that is more. */
+    private static final int COMPARISON_MS = 400;
+
     private static final int RETRY_INTERVAL_MS = 500;
 
     /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
@@ -88,11 +94,12 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 .filter(broker -> Endpoint.address(broker).equals(Endpoint.address(bootstrap.node)))
                 .findFirst();
         if (same.isPresent() || brokers.isEmpty()) {
-            return new Contact(same.orElse(bootstrap.node), bootstrap.client, bootstrap.view, bootstrap.handshakeMs);
+            Node node = same.orElse(bootstrap.node);
+            return new Contact(node, bootstrap.client, bootstrap.view, bootstrap.handshakeMs, bootstrap.choice);
         }
 
         try (bootstrap) {
-            return first(clients, brokers, EndpointType.BROKER);
+            return new Search(clients, EndpointType.BROKER, Optional.of(bootstrap)).run(brokers);
         } catch (Unreachable e) {
             String text = "the cluster advertises the address " + Endpoint.address(brokers.get(0))
                     + ", which is unreachable. Check advertised.listeners on the brokers";
@@ -117,46 +124,100 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 .toList();
     }
 
-    /** Returns the first of the nodes that responds. This fails at once if every port is closed. */
+    /** Returns the first of the bootstrap servers that responds. This fails at once if every port is closed. */
     public static Contact first(Clients clients, List<Node> nodes, EndpointType type) {
-        var search = new Search(clients, type, new CompletableFuture<>(), ConcurrentHashMap.newKeySet());
-        List<CompletableFuture<?>> attempts = new ArrayList<>();
-        try {
-            for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS) && !search.winner.isDone(); i++) {
+        return new Search(clients, type, Optional.empty()).run(nodes);
+    }
+
+    /** Bootstrap servers are asked at once, to compare their clusters. The many brokers of a cluster take turns. */
+    private static final class Search {
+        private final Clients clients;
+        private final EndpointType type;
+        private final Optional<Contact> bootstrap;
+        private final ClusterChoice choice;
+        private final Map<Node, Contact> responders = new ConcurrentHashMap<>();
+        private final Set<Endpoint.Problem> problems = ConcurrentHashMap.newKeySet();
+        private final CompletableFuture<Contact> fastest = new CompletableFuture<>();
+        private final CompletableFuture<NodeClient> kept = new CompletableFuture<>();
+
+        /** @param bootstrap the server that has advertised the nodes, or nothing if they are bootstrap servers */
+        Search(Clients clients, EndpointType type, Optional<Contact> bootstrap) {
+            this.clients = clients;
+            this.type = type;
+            this.bootstrap = bootstrap;
+            choice = bootstrap.map(Contact::choice).orElseGet(ClusterChoice::new);
+        }
+
+        Contact run(List<Node> nodes) {
+            try {
+                awaitResponses(nodes);
+                Contact chosen = nodes.stream()
+                        .map(responders::get)
+                        .filter(contact -> contact != null && choice.isMeant(contact.view))
+                        .findFirst()
+                        .orElseThrow(() -> new ClusterChoice.Ambiguous(choice.views));
+                kept.complete(chosen.client);
+                return chosen;
+            } catch (InterruptedException e) {
+                giveUp();
+                throw new InterruptException(e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+            } finally {
+                kept.complete(null);
+            }
+        }
+
+        private void awaitResponses(List<Node> nodes) throws ExecutionException, InterruptedException {
+            List<CompletableFuture<?>> attempts = new ArrayList<>();
+            CompletableFuture<Void> all = new CompletableFuture<>();
+            for (int i = 0; i < Math.max(nodes.size(), MIN_ATTEMPTS); i++) {
                 Node node = nodes.get(i % nodes.size());
-                attempts.add(CompletableFuture.runAsync(() -> search.attempt(node), Daemons.NEW_THREAD));
+                attempts.add(CompletableFuture.runAsync(() -> attempt(node), Daemons.NEW_THREAD));
                 if (attempts.size() == nodes.size()) {
-                    CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
-                            .thenRun(search::giveUp);
+                    all = CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new));
+                    all.thenRun(this::giveUp);
                 }
 
                 boolean hasNext = attempts.size() < nodes.size();
-                var next = hasNext ? CompletableFuture.anyOf(search.winner, attempts.get(i)) : search.winner.copy();
-                next.completeOnTimeout(
-                                null, hasNext ? NEXT_ADDRESS_AFTER_MS : SAME_ADDRESS_AFTER_MS, TimeUnit.MILLISECONDS)
-                        .get();
+                if (!hasNext || bootstrap.isPresent()) {
+                    var next = hasNext ? CompletableFuture.anyOf(fastest, attempts.get(i)) : fastest.copy();
+                    int waitMs = hasNext ? NEXT_BROKER_AFTER_MS : SAME_ADDRESS_AFTER_MS;
+                    next.completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS).get();
+                    if (fastest.isDone()) {
+                        break;
+                    }
+                }
             }
-            return search.winner.get();
-        } catch (InterruptedException e) {
-            search.giveUp();
-            throw new InterruptException(e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
-        }
-    }
 
-    /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
-    private record Search(
-            Clients clients, EndpointType type, CompletableFuture<Contact> winner, Set<Endpoint.Problem> problems) {
-        void attempt(Node node) {
+            int comparisonMs = Math.max(COMPARISON_MS, fastest.get().handshakeMs / 2);
+            all.completeOnTimeout(null, bootstrap.isPresent() ? 0 : comparisonMs, TimeUnit.MILLISECONDS)
+                    .get();
+        }
+
+        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+        private void attempt(Node node) {
             try {
                 NodeClient client = new NodeClient(clients, node);
-                if (reach(client).filter(winner::complete).isEmpty()) {
-                    client.close();
-                }
+                reach(client).ifPresent(this::add);
+                kept.thenAccept(chosen -> {
+                    if (chosen != client) {
+                        client.close();
+                    }
+                });
             } catch (InterruptedException | RuntimeException | Error e) {
-                winner.completeExceptionally(e);
+                fastest.completeExceptionally(e);
             }
+        }
+
+        private void add(Contact contact) {
+            if (bootstrap.isEmpty()) {
+                choice.views.put(Endpoint.address(contact.node), contact.view);
+            } else if (bootstrap.get().view.isOtherCluster(contact.view)) {
+                return;
+            }
+            responders.put(contact.node, contact);
+            fastest.complete(contact);
         }
 
         /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
@@ -168,7 +229,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 try {
                     NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
                     if (!view.isController() || type == EndpointType.CONTROLLER) {
-                        return Optional.of(new Contact(client.node, client, view, millisSince(startNanos)));
+                        return Optional.of(new Contact(client.node, client, view, millisSince(startNanos), choice));
                     }
                     problem = Endpoint.CONTROLLER;
                 } catch (NodeClient.Failure e) {
@@ -180,7 +241,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 }
 
                 if (!problem.equals(Endpoint.SILENT)
-                        || winner.isDone()
+                        || fastest.isDone()
                         || millisSince(firstNanos) > clients.timeoutMs()) {
                     problems.add(problem);
                     return Optional.empty();
@@ -191,13 +252,20 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
 
         private Endpoint.Problem explainDisconnects(Node node) {
             boolean lacksTls =
-                    clients.protocol().endsWith("SSL") && !winner.isDone() && Endpoint.respondsInPlaintext(node);
+                    clients.protocol().endsWith("SSL") && !fastest.isDone() && Endpoint.respondsInPlaintext(node);
             String text = "security.protocol requires TLS, but the listener doesn't use it";
             return lacksTls ? new Endpoint.Problem(PortState.REJECTS, text) : Endpoint.SILENT;
         }
 
-        void giveUp() {
-            winner.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+        private void giveUp() {
+            fastest.completeExceptionally(new Unreachable(clients, Set.copyOf(problems)));
+        }
+    }
+
+    /** Repeats the comparison of the clusters, because a slow bootstrap server may have responded since. */
+    void requireMeant() {
+        if (!choice.isMeant(view)) {
+            throw new ClusterChoice.Ambiguous(choice.views);
         }
     }
 

@@ -17,11 +17,7 @@ public final class Endpoint {
             new Problem(PortState.REJECTS, "the port belongs to a controller. Specify a broker's port instead");
     public static final Problem SILENT = new Problem(
             PortState.SILENT, "there is no response. Run './jbang find-controller' to see which nodes are down");
-    public static final Problem CLOSED = new Problem(
-            PortState.CLOSED,
-            "nothing is listening there. Start a cluster with"
-                    + " './jbang cluster up', or specify your own with --bootstrap-server");
-
+    public static final Problem CLOSED = new Problem(PortState.CLOSED, "nothing is listening there");
     public static final Problem NO_ROUTE =
             new Problem(PortState.NO_ROUTE, "the host doesn't respond. Check the address and any firewall");
 
@@ -96,11 +92,11 @@ public final class Endpoint {
         }
     }
 
-    /** Connects to the first address of a node's name that accepts it, as clients do. */
+    /** Connects as Kafka's clients do, to the first address of a node's name that accepts it, and without SOCKS. */
     private static Socket connect(Node node) throws IOException {
         IOException failure = new NoRouteToHostException(node.host() + " is unreachable");
         for (InetAddress address : InetAddress.getAllByName(node.host())) {
-            Socket socket = new Socket();
+            Socket socket = new Socket(Proxy.NO_PROXY);
             try {
                 socket.connect(new InetSocketAddress(address, node.port()), PROBE_TIMEOUT_MS);
                 socket.setSoTimeout(PROBE_TIMEOUT_MS);

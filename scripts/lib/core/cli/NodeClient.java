@@ -39,6 +39,8 @@ public final class NodeClient implements AutoCloseable {
     /** A proxy without a node behind it closes a connection sooner than this. */
     private static final long HELD_CONNECTION_NANOS = 900_000_000;
 
+    private static final Set<Map<Object, Object>> KEPT_LOGINS = ConcurrentHashMap.newKeySet();
+
     public final Node node;
 
     /** Whether the other side has closed a connection that it had kept. Even the quickest restart does that. */
@@ -73,6 +75,11 @@ public final class NodeClient implements AutoCloseable {
         var config = new AdminClientConfig(properties);
         var log = new LogContext();
         var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+        if (config.getString("security.protocol").startsWith("SASL") && KEPT_LOGINS.add(Map.copyOf(properties))) {
+            // Kafka discards a login and its OAuth token with the last client, so one user of it is never closed.
+            ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+        }
+
         var selector = new org.apache.kafka.common.network.Selector(
                 MAX_RESPONSE_BYTES,
                 NO_IDLE_TIMEOUT,
@@ -104,15 +111,16 @@ public final class NodeClient implements AutoCloseable {
                 false);
     }
 
-    /** Asks each node once, in parallel, and returns those on whose ports Kafka doesn't respond in time. */
-    public static List<Node> findSilent(Clients clients, Collection<Node> nodes, int timeoutMs) {
-        Map<Node, CompletableFuture<PortState>> ports = new HashMap<>();
+    /** Checks the nodes in parallel, and returns their states in the same order. */
+    public static Map<Node, PortState> checkAll(Clients clients, Collection<Node> nodes, int timeoutMs) {
+        Map<Node, CompletableFuture<PortState>> checks = new LinkedHashMap<>();
         for (Node node : nodes) {
-            ports.put(node, CompletableFuture.supplyAsync(() -> check(clients, node, timeoutMs), Daemons.NEW_THREAD));
+            checks.put(node, CompletableFuture.supplyAsync(() -> check(clients, node, timeoutMs), Daemons.NEW_THREAD));
         }
-        return nodes.stream()
-                .filter(node -> ports.get(node).join() != PortState.RESPONDS)
-                .toList();
+
+        Map<Node, PortState> ports = new LinkedHashMap<>();
+        checks.forEach((node, check) -> ports.put(node, check.join()));
+        return ports;
     }
 
     /** Asks a node once, on a connection of its own. Another Kafka node on its port doesn't count. */
@@ -196,7 +204,7 @@ public final class NodeClient implements AutoCloseable {
     /** Connects if necessary. Throws UnsupportedVersionException if the server doesn't know the request. */
     public AbstractResponse send(AbstractRequest.Builder<?> request, int timeoutMs)
             throws Failure, InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long deadlineNanos = AwakeClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
 
         // An open connection may have been closed since its last use, so a second one gets a chance.
         for (int attempt = 1; attempt <= 2; attempt++) {
@@ -227,7 +235,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** With each attempt, the client moves on to the next IP address of the host. */
     private void connect(long deadlineNanos) throws Failure, InterruptedException {
-        long startNanos = System.nanoTime();
+        long startNanos = AwakeClock.nanoTime();
         int failures = 0;
         while (!network.ready(node, Time.SYSTEM.milliseconds())) {
             poll(deadlineNanos);
@@ -237,11 +245,11 @@ public final class NodeClient implements AutoCloseable {
                 network.close(node.idString());
                 throw new Failure(new Endpoint.Problem(PortState.REJECTS, reason));
             } else if (network.connectionFailed(node) && ++failures >= countAddresses()) {
-                long failedNanos = System.nanoTime();
+                long failedNanos = AwakeClock.nanoTime();
                 Endpoint.Problem problem = Endpoint.explain(node, clients.protocol());
 
                 // A slow refusal, or a proxy that drops every connection, isn't a held connection.
-                long refusalNanos = problem.state().acceptsConnections() ? 0 : System.nanoTime() - failedNanos;
+                long refusalNanos = problem.state().acceptsConnections() ? 0 : AwakeClock.nanoTime() - failedNanos;
                 wasDisconnected |= !hasFailedToConnect
                         && problem.state() != PortState.NO_ROUTE
                         && failedNanos - startNanos - refusalNanos > HELD_CONNECTION_NANOS;
@@ -265,7 +273,7 @@ public final class NodeClient implements AutoCloseable {
     private List<ClientResponse> poll(long deadlineNanos) throws Failure, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
-        } else if (System.nanoTime() - deadlineNanos > 0) {
+        } else if (AwakeClock.nanoTime() - deadlineNanos > 0) {
             network.close(node.idString());
             throw new Failure(Endpoint.SILENT);
         }

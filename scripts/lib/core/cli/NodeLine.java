@@ -35,7 +35,7 @@ public final class NodeLine {
     private volatile NodeClient client;
     private int timeoutMs;
     private boolean isBusy;
-    private volatile long freeFromNanos = System.nanoTime();
+    private volatile long freeFromNanos = AwakeClock.nanoTime();
 
     NodeLine(Clients clients, Node node, boolean isController, Contact contact) {
         this.node = node;
@@ -53,7 +53,7 @@ public final class NodeLine {
     }
 
     boolean isFree() {
-        return !isBusy && System.nanoTime() - freeFromNanos >= 0;
+        return !isBusy && AwakeClock.nanoTime() - freeFromNanos >= 0;
     }
 
     /**
@@ -73,7 +73,7 @@ public final class NodeLine {
     private Runnable send(Request request, Function<PortState, Runnable> onFailure) {
         PortState state = PortState.SILENT;
         for (int attempt = 0; attempt < settings.size(); attempt++) {
-            long startNanos = System.nanoTime();
+            long startNanos = AwakeClock.nanoTime();
             boolean hasTimedOut;
             try {
                 client = client == null ? new NodeClient(settings.get(0), node) : client;
@@ -83,7 +83,7 @@ public final class NodeLine {
             } catch (InterruptedException | RuntimeException closedOrInvalid) {
                 break;
             } finally {
-                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanoTime() - startNanos);
                 hasTimedOut = elapsedMs >= timeoutMs;
                 timeoutMs = (int) Math.min(2 * elapsedMs + extraTimeoutMs, maxTimeoutMs);
             }
@@ -95,7 +95,7 @@ public final class NodeLine {
             Collections.rotate(settings, 1);
         }
 
-        freeFromNanos = System.nanoTime()
+        freeFromNanos = AwakeClock.nanoTime()
                 + (state == PortState.REJECTS ? BACKOFF_AFTER_REJECTION_NANOS : BACKOFF_AFTER_FAILURE_NANOS);
         return onFailure.apply(state);
     }

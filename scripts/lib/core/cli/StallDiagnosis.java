@@ -5,6 +5,7 @@ package scripts.lib.core.cli;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -17,6 +18,7 @@ import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.MinIsrs;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PartitionState;
+import scripts.lib.core.kafka.PortState;
 
 /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
 public final class StallDiagnosis {
@@ -47,7 +49,7 @@ public final class StallDiagnosis {
         StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
         try {
             diagnosis.readMetadata();
-            return diagnosis.describeCause(diagnosis.findSilentAddresses(), clientFinding);
+            return diagnosis.describeCause(diagnosis.checkBrokers(), clientFinding);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "The search for the cause was interrupted.";
@@ -93,7 +95,7 @@ public final class StallDiagnosis {
     }
 
     /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
-    private List<String> findSilentAddresses() {
+    private Map<Node, PortState> checkBrokers() {
         List<Node> nodes = new ArrayList<>(brokers);
         if (partitions.isEmpty()) {
             nodes.addAll(0, Endpoint.parse(clients.addresses()));
@@ -102,14 +104,19 @@ public final class StallDiagnosis {
                     .noneMatch(partition -> partition.replicas().contains(node.id())));
         }
 
-        return NodeClient.findSilent(clients, nodes, probeTimeoutMs).stream()
+        return NodeClient.checkAll(clients, nodes, probeTimeoutMs);
+    }
+
+    private static List<String> addressesWith(Map<Node, PortState> ports, Predicate<PortState> condition) {
+        return ports.keySet().stream()
+                .filter(node -> condition.test(ports.get(node)))
                 .map(Endpoint::address)
                 .distinct()
                 .toList();
     }
 
     /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-    private String describeCause(List<String> silentAddresses, Optional<String> clientFinding) {
+    private String describeCause(Map<Node, PortState> ports, Optional<String> clientFinding) {
         List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
         List<String> sentences = new ArrayList<>();
         describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
@@ -121,8 +128,14 @@ public final class StallDiagnosis {
             }
         }
 
-        if (!silentAddresses.isEmpty()) {
-            sentences.add("There is no response from " + Phrases.firstOf(silentAddresses, MAX_NAMES) + ".");
+        List<String> silent = addressesWith(ports, PortState::hasFailed);
+        if (!silent.isEmpty()) {
+            sentences.add("There is no response from " + Phrases.firstOf(silent, MAX_NAMES) + ".");
+        }
+        List<String> rejecting = addressesWith(ports, PortState.REJECTS::equals);
+        if (!rejecting.isEmpty()) {
+            sentences.add("The credentials or the TLS handshake are rejected at "
+                    + Phrases.firstOf(rejecting, MAX_NAMES) + ".");
         }
         clientFinding.ifPresent(sentences::add);
         if (isTopicMissing) {

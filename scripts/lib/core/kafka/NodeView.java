@@ -11,6 +11,11 @@ import org.apache.kafka.common.Node;
  * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
  */
 public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
+    /** A server that reports no ID may belong to any cluster. */
+    public boolean isOtherCluster(NodeView other) {
+        return !clusterId.isEmpty() && !other.clusterId.isEmpty() && !clusterId.equals(other.clusterId);
+    }
+
     /** A broker that doesn't list this ID is another node. A controller may not have registered yet. */
     public boolean mayComeFrom(int id) {
         return isController || nodes.isEmpty() || nodes.stream().anyMatch(node -> node.id() == id);

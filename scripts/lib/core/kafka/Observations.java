@@ -39,6 +39,9 @@ public final class Observations {
         long expectedOffset;
 
         boolean isOutdated;
+
+        /** Whether the latest response came from another cluster. */
+        boolean isTaken;
     }
 
     final Map<Integer, PortHistory> ports = new TreeMap<>();
@@ -61,12 +64,15 @@ public final class Observations {
     long quorumResponseTimeMs;
     long quorumUnansweredSinceMs = NOT_WAITING;
 
-    private String clusterId;
+    /** Whether a new cluster on the same ports takes the place of one that is gone. A wait belongs to one cluster. */
+    public boolean followsNewCluster;
+
+    private NodeView cluster;
     private long firstLeaderTimeMs;
 
     /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */
     public Observations(NodeView first, long handshakeMs) {
-        clusterId = first.clusterId();
+        cluster = first;
         fastestHandshakeMs = handshakeMs;
         if (first.isController()) {
             addVoters(first.nodes());
@@ -89,6 +95,7 @@ public final class Observations {
         port.latest = state;
         port.pendingSinceMs = NOT_WAITING;
         port.offset = -1;
+        port.isTaken = false;
         if (!state.hasFailed()) {
             port.wasReached = true;
             port.unansweredSinceMs = NOT_WAITING;
@@ -96,10 +103,12 @@ public final class Observations {
     }
 
     public void onNodeResponded(int id, NodeView view, long nowMs) {
-        // Once every node has failed, a new cluster on the same ports takes the place of the old one.
-        boolean isOtherCluster = !view.isController() && !view.clusterId().equals(clusterId);
-        if (!view.mayComeFrom(id) || (isOtherCluster && !haveAllBrokersFailed())) {
+        if (followsNewCluster && !view.isController() && view.mayComeFrom(id) && isClusterGone()) {
+            cluster = view;
+        }
+        if (!view.mayComeFrom(id) || !isOwn(view)) {
             onNodeReacted(id, PortState.SILENT);
+            historyOf(id).isTaken = true;
             return;
         }
 
@@ -122,7 +131,6 @@ public final class Observations {
         long highest = highestOffset();
         port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
         if (view.offset() >= highest && !port.isOutdated && !view.nodes().isEmpty()) {
-            clusterId = view.clusterId();
             brokers = view.nodes();
         }
         if (view.offset() > highest) {
@@ -132,7 +140,7 @@ public final class Observations {
     }
 
     public void onBootstrapResponded(NodeView view) {
-        if (haveAllBrokersFailed() && !view.isController() && view.clusterId().equals(clusterId)) {
+        if (haveAllBrokersFailed() && !view.isController() && isOwn(view)) {
             brokers = view.nodes();
         }
     }
@@ -201,6 +209,18 @@ public final class Observations {
 
     public boolean haveAllBrokersFailed() {
         return brokers.stream().allMatch(broker -> latestReaction(broker.id()).hasFailed());
+    }
+
+    public boolean isOwn(NodeView view) {
+        return !cluster.isOtherCluster(view);
+    }
+
+    /** A broker that is merely silent may be paused, so its cluster may return. */
+    private boolean isClusterGone() {
+        return haveAllBrokersFailed()
+                && brokers.stream()
+                        .map(broker -> historyOf(broker.id()))
+                        .allMatch(port -> port.latest != PortState.SILENT || port.isTaken);
     }
 
     private long highestOffset() {

@@ -16,6 +16,11 @@ public enum PortState {
     /** The host neither accepts nor refuses connections, or its name is unknown. */
     NO_ROUTE;
 
+    /** Only a running node can reject the credentials. */
+    public boolean hasResponded() {
+        return this == RESPONDS || this == REJECTS;
+    }
+
     public boolean hasFailed() {
         return this == SILENT || this == CLOSED || this == NO_ROUTE;
     }

@@ -121,7 +121,7 @@ class EndpointTest {
             nodes.add(new Node(id, "localhost", server.getLocalPort()));
         }
 
-        var obstacles = new FutureTask<>(() -> NodeClient.findSilent(PLAINTEXT, nodes, 10 * HANG_TIMEOUT_MS));
+        var obstacles = new FutureTask<>(() -> NodeClient.checkAll(PLAINTEXT, nodes, 10 * HANG_TIMEOUT_MS));
         new Thread(obstacles).start();
         try {
             for (ServerSocket server : servers) {
@@ -136,7 +136,10 @@ class EndpointTest {
             }
         }
 
-        assertEquals(nodes, obstacles.get());
+        var ports = obstacles.get();
+        assertEquals(
+                nodes,
+                nodes.stream().filter(node -> ports.get(node).hasFailed()).toList());
     }
 
     private static void assertStartsWith(String expected, String... args) {

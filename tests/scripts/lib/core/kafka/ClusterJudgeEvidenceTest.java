@@ -283,6 +283,7 @@ class ClusterJudgeEvidenceTest {
 
     @Test
     void anotherClusterTakesOverOnlyAfterEveryBrokerHasFailed() {
+        seen.followsNewCluster = true;
         NodeView other = new NodeView("other", 0, nodes(1), false, true);
         respond(1_000, other, 1);
         assertEquals(PortState.SILENT, at(1_000).portOf(1));
@@ -290,6 +291,30 @@ class ClusterJudgeEvidenceTest {
         react(2_000, PortState.CLOSED, 2, 3);
         respond(2_000, other, 1);
         assertEquals(nodes(1), at(2_000).usableBrokers());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"a wait belongs to one cluster, false, CLOSED", "paused brokers may return, true, SILENT"})
+    void anotherClusterDoesNotTakeOver(String reason, boolean followsNewCluster, PortState otherBrokers) {
+        seen.followsNewCluster = followsNewCluster;
+        NodeView other = new NodeView("other", 0, nodes(1), false, true);
+        respond(1_000, other, 1);
+        react(2_000, otherBrokers, 2, 3);
+        respond(2_000, other, 1);
+
+        assertEquals(List.of(), at(2_000).usableBrokers(), reason);
+        assertEquals(BROKERS, at(2_000).brokers(), reason);
+    }
+
+    @Test
+    void aControllerOfAnotherClusterIsNoVoter() {
+        seen.addVoters(nodes(11));
+
+        respond(1_000, new NodeView("other", 0, nodes(11), true, true), 11);
+        assertEquals(PortState.SILENT, at(1_000).portOf(11));
+
+        respond(2_000, new NodeView("", 0, List.of(), true, true), 11);
+        assertEquals(PortState.RESPONDS, at(2_000).portOf(11));
     }
 
     @Test

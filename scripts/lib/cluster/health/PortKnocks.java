@@ -1,0 +1,44 @@
+package scripts.lib.cluster.health;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Node;
+import scripts.lib.core.cli.AwakeClock;
+import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.kafka.PortState;
+
+/** Tries ports in parallel and in the background. It sends nothing, so a controller logs no failed login. */
+final class PortKnocks {
+    /** A firewall often drops the attempt, and that must not delay the result noticeably. */
+    private static final Duration PATIENCE = Duration.ofMillis(800);
+
+    private final Map<Node, Knock> knocks = new HashMap<>();
+
+    private record Knock(CompletableFuture<PortState> result, long deadlineNanos) {}
+
+    /** Starts an attempt for each endpoint that hasn't had one. */
+    PortKnocks start(Collection<Node> endpoints) {
+        for (Node endpoint : endpoints) {
+            knocks.computeIfAbsent(
+                    endpoint,
+                    node -> new Knock(
+                            CompletableFuture.supplyAsync(() -> Endpoint.knock(node), Daemons.NEW_THREAD),
+                            AwakeClock.nanoTime() + PATIENCE.toNanos()));
+        }
+        return this;
+    }
+
+    /** Waits for the result of an attempt that has been started. */
+    PortState stateOf(Node endpoint) {
+        Knock knock = knocks.get(endpoint);
+        long remainingNanos = knock.deadlineNanos - AwakeClock.nanoTime();
+        return knock.result
+                .completeOnTimeout(PortState.NO_ROUTE, remainingNanos, TimeUnit.NANOSECONDS)
+                .join();
+    }
+}

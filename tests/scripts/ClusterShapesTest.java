@@ -129,10 +129,13 @@ class ClusterShapesTest {
                 .map(line -> line.split(" ")[0])
                 .toList();
         assertEquals(members.stream().distinct().toList(), members, "its lost disk is not another node");
+        cluster.requireNoProblem();
         assertEquals(
                 "kafka14 added as a voter",
                 cluster(data, "add-controller").exits(0).out().replaceFirst(" \\(directory ID .*\n", ""));
+        cluster.requireNoProblem();
         cluster(data, "remove-controller", "kafka14").exits(0);
+        cluster.requireNoProblem();
         stopProducer();
     }
 
@@ -150,6 +153,7 @@ class ClusterShapesTest {
         killNode("13", "--force");
         String replaced = cluster(data, "replace-controller", "13").exits(0).out();
         assertTrue(replaced.startsWith("kafka13 added as a voter"), replaced);
+        cluster.requireNoProblem();
         stopProducer();
     }
 
@@ -166,6 +170,7 @@ class ClusterShapesTest {
         assertEquals(
                 "kafka11 is the last voter, so it can't be removed from the quorum.\n",
                 cluster(data, "remove-controller", "11").exits(12).err());
+        cluster.requireNoProblem();
         stopProducer();
     }
 

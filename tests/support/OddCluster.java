@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -60,6 +61,7 @@ public class OddCluster implements AutoCloseable {
                     101 + i, quorum + "process.roles=broker\nlisteners=PLAINTEXT://" + LOOPBACK + ":" + port + "\n");
         }
         for (int i = 0; i < brokers; i++) cluster.awaitAnswer("broker" + (101 + i));
+        new SoundCluster(cluster.address("broker101")).requireNoProblem();
         return cluster;
     }
 
@@ -93,6 +95,7 @@ public class OddCluster implements AutoCloseable {
             super.users=User:ANONYMOUS;User:admin
             """.formatted(ports.get(0), ports.get(1), ports.get(2), ports.get(3), ports.get(4), keys));
         cluster.awaitAnswer("plain");
+        new SoundCluster(cluster.address("sasl"), Optional.of(cluster.login(ADMIN))).requireNoProblem();
         return cluster;
     }
 
@@ -135,6 +138,7 @@ public class OddCluster implements AutoCloseable {
             listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PLAIN:PLAINTEXT,\
             LOGIN:SASL_PLAINTEXT,TLS:SSL,LOST:PLAINTEXT
             offsets.topic.replication.factor=1
+            transaction.state.log.replication.factor=1
             log.cleaner.dedupe.buffer.size=2097152
             controller.quorum.election.timeout.ms=300
             """.formatted(node, data));

@@ -1,6 +1,8 @@
 package support;
 
 import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -46,8 +48,15 @@ public final class OwnCluster {
                 .allMatch(offset -> TestCluster.isFree(base + offset));
     }
 
-    /** Runs {@code cluster up}, and fails unless that succeeds. */
-    public TestCluster.Run up(String... options) {
+    /** Runs {@code cluster up}, and fails unless that succeeds and health finds no problem. */
+    public TestCluster.Run up(String... options) throws Exception {
+        TestCluster.Run run = upWithProblem(options);
+        requireNoProblem();
+        return run;
+    }
+
+    /** Starts a cluster that isn't meant to be sound. */
+    public TestCluster.Run upWithProblem(String... options) {
         String[] command = {"up", "--port-base=" + portBase};
         return TestCluster.cluster(dataDir, TestCluster.with(command, options)).exits(Cli.OK);
     }
@@ -77,6 +86,11 @@ public final class OwnCluster {
 
     public Admin admin() {
         return TestCluster.admin(bootstrap());
+    }
+
+    public void requireNoProblem() throws Exception {
+        Optional<Path> clientFile = Optional.of(dataDir.resolve("client.properties")).filter(Files::exists);
+        new SoundCluster(bootstrap(), clientFile).requireNoProblem();
     }
 
     public void awaitInSync() throws Exception {

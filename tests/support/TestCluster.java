@@ -58,6 +58,7 @@ public class TestCluster {
     private static volatile boolean ending;
     private static boolean ours;
     private static int children;
+    private static Map<Integer, Object> checkedPids = Map.of();
     /** With when each began. */
     private static final Map<Process, Long> CHILDREN = new ConcurrentHashMap<>();
 
@@ -91,6 +92,12 @@ public class TestCluster {
         Run up = up();
         assertEquals(0, up.code, up.err);
         awaitInSync();
+
+        // The check takes a second, so it is repeated only after a node has been restarted.
+        if (!pids().equals(checkedPids)) {
+            new SoundCluster(Cli.Common.LAB_NODES).requireNoProblem();
+            checkedPids = pids();
+        }
     }
 
     /** Starts the cluster. On a bare machine one lane first creates the CDS archive; the others do not wait for it. */

@@ -34,6 +34,9 @@ public final class TestDownloads {
         if (includesClass(testIds, "KnownFailuresTest")) {
             fetchKafka(isSoak ? List.of("3.5.2", "3.9.1") : List.of("3.9.1"), problems);
         }
+        if (includesClass(testIds, "HealthUpgradeTest")) {
+            fetchKafka(List.of("3.5.2", "3.7.2"), problems);
+        }
         if (includesClass(testIds, "MavenTest") && Terminal.has("mvn")) {
             fetchMavenPlugins(problems);
         }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.cluster.embedded.NodeSpec;
 
 /**
@@ -89,7 +90,10 @@ public class TestEngine {
     public static synchronized void up(String timeouts) throws Exception {
         requireEngine();
         if (!ours) TestCluster.down(); // The compose file publishes the default ports.
-        if (!isUp(timeouts)) mend(timeouts);
+        if (!isUp(timeouts)) {
+            mend(timeouts);
+            new SoundCluster(Cli.Common.LAB_NODES).requireNoProblem();
+        }
         TestCluster.awaitInSync();
     }
 

@@ -164,7 +164,7 @@ class OlderKafkaTest {
         return folder.resolve("cluster").toString();
     }
 
-    private Brokers embedded(String kafka) {
+    private Brokers embedded(String kafka) throws Exception {
         cluster.up("--kafka", kafka, "--timeouts", "fast");
         String pid = "$(sed -n 's/.*\"pid\" : \\([0-9]*\\).*/\\1/p' " + data() + "/{name}/node.json)";
         String start = String.join(" ", ChildArchive.java()) + " " + KillNode.class.getName()

@@ -2588,9 +2588,15 @@ public class PerfTest implements Callable<Integer> {
      * @param offset the node's position in the metadata log, or -1 if it reports none
      * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
      * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
+     * @param listsFenced whether the nodes include the fenced brokers, as they do since Kafka 4.0
      */
     public record NodeView(
-            String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
+            String clusterId,
+            long offset,
+            List<Node> nodes,
+            boolean isController,
+            boolean isApacheKafka,
+            boolean listsFenced) {
         /** A server that reports no ID may belong to any cluster. */
         public boolean isOtherCluster(NodeView other) {
             return !clusterId.isEmpty() && !other.clusterId.isEmpty() && !clusterId.equals(other.clusterId);
@@ -3297,7 +3303,7 @@ public class PerfTest implements Callable<Integer> {
         private static final int NEXT_BROKER_AFTER_MS = 800;
 
         /** After the first response, the other bootstrap servers get this long, or half of its time if that is more. */
-        private static final int COMPARISON_MS = 250;
+        private static final int COMPARISON_MS = 400;
 
         private static final int RETRY_INTERVAL_MS = 500;
 
@@ -4506,11 +4512,16 @@ public class PerfTest implements Callable<Integer> {
                 var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
                 if (cluster.data().errorCode() == 0) {
                     return new NodeView(
-                            cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
+                            cluster.data().clusterId(),
+                            offset,
+                            sorted(cluster.nodes()),
+                            isController,
+                            isApacheKafka,
+                            !isController);
                 }
             }
             return isController
-                    ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                    ? new NodeView("", offset, List.of(), true, isApacheKafka, false)
                     : readMetadata(offset, isApacheKafka, timeoutMs);
         }
 
@@ -4522,7 +4533,8 @@ public class PerfTest implements Callable<Integer> {
                     offset,
                     sorted(metadata.brokersById()),
                     false,
-                    isApacheKafka);
+                    isApacheKafka,
+                    false);
         }
 
         /** Returns the metadata without any topics. */

@@ -165,8 +165,8 @@ class HealthClaimsTest {
         }
 
         // The advice says which file that name stands for.
-        HealthAdvice.runCommands(advice.replace(
-                "--command-config server.properties", "--command-config " + nodes.settingsFile(node)));
+        HealthAdvice.runCommands(
+                advice.replace("--command-config server.properties", "--command-config " + nodes.settingsFile(node)));
     }
 
     @Test
@@ -195,14 +195,16 @@ class HealthClaimsTest {
         admin.createTopics(List.of(new NewTopic("clicks", Map.of(0, List.of(2)))))
                 .all()
                 .get();
-        TestCluster.await("the note", () -> !HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
+        TestCluster.await(
+                "the note", () -> !HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
         assertEquals(List.of(1, 3), trial.killEachApprovedNode());
 
         var replicas = Optional.of(new NewPartitionReassignment(List.of(2, 3, 1)));
         admin.alterPartitionReassignments(Map.of(new TopicPartition("clicks", 0), replicas))
                 .all()
                 .get();
-        TestCluster.await("no note", () -> HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
     }
 
     @Test
@@ -211,16 +213,20 @@ class HealthClaimsTest {
         cluster.awaitSettled();
 
         HealthAdvice.runCommands(HealthAdvice.notesAbout(overTls, "preferred").get(0));
-        TestCluster.await("no note", () -> HealthAdvice.notesAbout(cluster, "preferred").isEmpty());
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "preferred").isEmpty());
     }
 
     @Test
     void uncleanElectionsAreTurnedOff() throws Exception {
         setOnOrders("unclean.leader.election.enable=true");
-        TestCluster.await("the note", () -> !HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
+        TestCluster.await(
+                "the note", () -> !HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
 
-        setOnOrders(HealthAdvice.setting(HealthAdvice.notesAbout(cluster, "unclean").get(0)));
-        TestCluster.await("no note", () -> HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
+        setOnOrders(
+                HealthAdvice.setting(HealthAdvice.notesAbout(cluster, "unclean").get(0)));
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
     }
 
     private void configure(int node, Port... listeners) {
@@ -242,7 +248,8 @@ class HealthClaimsTest {
     private void awaitEndpoint(int voter, String address) throws Exception {
         TestCluster.await("the address of voter " + voter, () -> {
             var quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            return address.endsWith(":" + quorum.nodes().get(voter).endpoints().get(0).port());
+            return address.endsWith(
+                    ":" + quorum.nodes().get(voter).endpoints().get(0).port());
         });
     }
 

@@ -52,11 +52,18 @@ class HealthUpgradeTest {
     @Test
     void aMinIsrAboveTheNumberOfReplicasIsLowered() throws Exception {
         up("3.5.2", "--nodes=1");
-        cluster.run(CreateTopic::run, "orders", "--partitions=1", "--replication-factor=1", "--config", "min.insync.replicas=2")
+        cluster.run(
+                        CreateTopic::run,
+                        "orders",
+                        "--partitions=1",
+                        "--replication-factor=1",
+                        "--config",
+                        "min.insync.replicas=2")
                 .exits(Cli.OK);
 
         TestCluster.Run health = cluster.run(Health::run, "--json").exits(Cli.MISSED);
-        assertEquals(List.of("lower min.insync.replicas, or add replicas"), HealthAdvice.help(health, "partitionFaults"));
+        assertEquals(
+                List.of("lower min.insync.replicas, or add replicas"), HealthAdvice.help(health, "partitionFaults"));
         try (Admin admin = cluster.admin()) {
             var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
             var change = new AlterConfigOp(new ConfigEntry("min.insync.replicas", "1"), AlterConfigOp.OpType.SET);
@@ -76,7 +83,8 @@ class HealthUpgradeTest {
     }
 
     private void upgrade(String... command) throws Exception {
-        TestCluster.cluster(dataDir, TestCluster.with(command, TestCluster.PATIENT)).exits(Cli.OK);
+        TestCluster.cluster(dataDir, TestCluster.with(command, TestCluster.PATIENT))
+                .exits(Cli.OK);
         cluster.requireNoProblem();
     }
 }

@@ -89,6 +89,50 @@ class MisconfiguredClusterTest {
     }
 
     @Test
+    void theLeaderCannotRestartIfAFollowersControllerPortRefuses() {
+        brokers.controllerPorts.put(3, 1);
+
+        assertSays(run(Health::run), Cli.MISSED, "Voter 3 advertises", "can't survive the loss", "localhost:1");
+        assertSays(run(Health::run, "--restart=2"), Cli.REFUSED, "The quorum would be lost");
+        run(Health::run, "--restart=3").exits(Cli.OK);
+
+        brokers.controllerPorts.put(2, 2);
+        assertSays(run(Health::run, "--restart=2"), Cli.OK, "voters 2, 3 can't be reached", "assumes");
+    }
+
+    @Test
+    void anOlderBrokerHasTheVotersAddressesInItsSettings() throws Exception {
+        brokers.close();
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0);
+        String voters = "1@localhost:%d,2@localhost:%d,3@localhost:1";
+        brokers.settings.put(
+                "controller.quorum.voters", voters.formatted(brokers.controllerPort(1), brokers.controllerPort(2)));
+
+        assertSays(run(Health::run), Cli.MISSED, "Voter 3 advertises");
+    }
+
+    @Test
+    void aMixOfVersionsIsOneCluster() throws Exception {
+        try (var older = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0)) {
+            older.proxyPort = OptionalInt.of(brokers.port());
+            older.portOfThird = OptionalInt.of(older.port());
+            brokers.portOfThird = older.portOfThird;
+
+            run(Health::run).exits(Cli.OK);
+        }
+    }
+
+    @Test
+    void twoProcessesWithOneIdAreNamedButAFormerDiskIsNot() {
+        brokers.twinFetchAgesMs.put(3, 60_000L);
+        run(Health::run).exits(Cli.OK);
+
+        brokers.twinFetchAgesMs.put(3, 0L);
+        assertSays(run(Health::run), Cli.MISSED, "Node 3 runs twice", Uuid.ONE_UUID.toString());
+        run(Health::run, "--restart=1").exits(Cli.INCOMPLETE);
+    }
+
+    @Test
     void notesDoNotChangeTheExitCode() {
         brokers.onlyLeader = OptionalInt.of(1);
         assertEquals("", run(Health::run).exits(Cli.OK).err());
@@ -106,7 +150,7 @@ class MisconfiguredClusterTest {
         brokers.topics.add("__consumer_offsets");
         brokers.replicas = List.of(2);
         brokers.isr = List.of(2);
-        assertSays(run(Health::run), Cli.OK, "__consumer_offsets has only one replica");
+        assertSays(run(Health::run), Cli.OK, "__consumer_offsets has only one replica", "Topic t has only one");
     }
 
     @ParameterizedTest

@@ -26,7 +26,8 @@ public final class HealthAdvice {
         try {
             TestCluster.await(fault + " on node " + node, () -> {
                 last[0] = cluster.health("--json");
-                return last[0].code() == Cli.MISSED && !helpFor(last[0], fault, node).isEmpty();
+                return last[0].code() == Cli.MISSED
+                        && !helpFor(last[0], fault, node).isEmpty();
             });
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "\n" + last[0], e);
@@ -58,7 +59,8 @@ public final class HealthAdvice {
 
     /** Runs each command in the advice as it is printed. */
     public static void runCommands(String advice) throws Exception {
-        List<String> commands = COMMAND.matcher(advice).results().map(MatchResult::group).toList();
+        List<String> commands =
+                COMMAND.matcher(advice).results().map(MatchResult::group).toList();
         assertFalse(commands.isEmpty(), "The advice contains no command: " + advice);
 
         for (String command : commands) {

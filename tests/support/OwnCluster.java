@@ -1,7 +1,7 @@
 package support;
 
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -89,7 +89,8 @@ public final class OwnCluster {
     }
 
     public void requireNoProblem() throws Exception {
-        Optional<Path> clientFile = Optional.of(dataDir.resolve("client.properties")).filter(Files::exists);
+        Optional<Path> clientFile =
+                Optional.of(dataDir.resolve("client.properties")).filter(Files::exists);
         new SoundCluster(bootstrap(), clientFile).requireNoProblem();
     }
 

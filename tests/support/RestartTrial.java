@@ -105,7 +105,8 @@ public final class RestartTrial {
                 }
             }
 
-            TestCluster.await("the new topic", () -> admin.listTopics().names().get().contains(name));
+            TestCluster.await(
+                    "the new topic", () -> admin.listTopics().names().get().contains(name));
             admin.deleteTopics(List.of(name)).all().get();
         }
     }

@@ -85,8 +85,8 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
                     .get();
             boolean areInSync = admin.describeTopics(names).allTopicNames().get().values().stream()
                     .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(partition ->
-                            partition.leader() != null && partition.isr().size() == partition.replicas().size());
+                    .allMatch(partition -> partition.leader() != null
+                            && partition.isr().size() == partition.replicas().size());
             return areInSync && haveVotersCaughtUp(admin);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RetriableException) {

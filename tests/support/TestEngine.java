@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 import scripts.lib.cluster.embedded.BrokerJars;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 
 /**
  * The compose cluster that the tests on a Docker engine share. It starts when the first test calls {@link #up()}, and

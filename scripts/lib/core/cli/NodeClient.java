@@ -160,11 +160,16 @@ public final class NodeClient implements AutoCloseable {
             var cluster = (DescribeClusterResponse) send(new DescribeClusterRequest.Builder(request), timeoutMs);
             if (cluster.data().errorCode() == 0) {
                 return new NodeView(
-                        cluster.data().clusterId(), offset, sorted(cluster.nodes()), isController, isApacheKafka);
+                        cluster.data().clusterId(),
+                        offset,
+                        sorted(cluster.nodes()),
+                        isController,
+                        isApacheKafka,
+                        !isController);
             }
         }
         return isController
-                ? new NodeView("", offset, List.of(), true, isApacheKafka)
+                ? new NodeView("", offset, List.of(), true, isApacheKafka, false)
                 : readMetadata(offset, isApacheKafka, timeoutMs);
     }
 
@@ -176,7 +181,8 @@ public final class NodeClient implements AutoCloseable {
                 offset,
                 sorted(metadata.brokersById()),
                 false,
-                isApacheKafka);
+                isApacheKafka,
+                false);
     }
 
     /** Returns the metadata without any topics. */

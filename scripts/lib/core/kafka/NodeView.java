@@ -9,8 +9,15 @@ import org.apache.kafka.common.Node;
  * @param offset the node's position in the metadata log, or -1 if it reports none
  * @param nodes the brokers in the order of their IDs. A controller's port lists the controllers instead.
  * @param isApacheKafka whether the node knows a request that belongs to KRaft or to Kafka with ZooKeeper
+ * @param listsFenced whether the nodes include the fenced brokers, as they do since Kafka 4.0
  */
-public record NodeView(String clusterId, long offset, List<Node> nodes, boolean isController, boolean isApacheKafka) {
+public record NodeView(
+        String clusterId,
+        long offset,
+        List<Node> nodes,
+        boolean isController,
+        boolean isApacheKafka,
+        boolean listsFenced) {
     /** A server that reports no ID may belong to any cluster. */
     public boolean isOtherCluster(NodeView other) {
         return !clusterId.isEmpty() && !other.clusterId.isEmpty() && !clusterId.equals(other.clusterId);

@@ -131,7 +131,13 @@ public final class Observations {
         long highest = highestOffset();
         port.isOutdated = view.offset() >= 0 && port.expectedOffset - view.offset() > MAX_LAG_RECORDS;
         if (view.offset() >= highest && !port.isOutdated && !view.nodes().isEmpty()) {
-            brokers = view.nodes();
+            // In a rolling upgrade, a fenced broker must not vanish whenever an older broker responds.
+            Map<Integer, Node> byId = new TreeMap<>();
+            brokers.stream()
+                    .filter(broker -> broker.isFenced() && !view.listsFenced())
+                    .forEach(broker -> byId.put(broker.id(), broker));
+            view.nodes().forEach(broker -> byId.put(broker.id(), broker));
+            brokers = List.copyOf(byId.values());
         }
         if (view.offset() > highest) {
             advanceFromMs = Math.max(advanceFromMs, port.answeredRequestMs);

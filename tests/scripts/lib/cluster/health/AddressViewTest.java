@@ -26,7 +26,7 @@ class AddressViewTest {
     }
 
     private static AddressView view(int broker, String first, String second) {
-        var view = new NodeView("cluster", 0, List.of(new Node(broker, "host", broker)), false, true);
+        var view = new NodeView("cluster", 0, List.of(new Node(broker, "host", broker)), false, true, true);
         return new AddressView("host:" + broker, view, sample(first), sample(second));
     }
 

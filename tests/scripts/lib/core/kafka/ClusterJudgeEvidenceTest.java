@@ -26,7 +26,7 @@ class ClusterJudgeEvidenceTest {
     }
 
     private static NodeView view(long offset) {
-        return new NodeView("cluster", offset, BROKERS, false, true);
+        return new NodeView("cluster", offset, BROKERS, false, true, true);
     }
 
     /** The first voter is the leader, and all of them have just fetched. */
@@ -265,7 +265,7 @@ class ClusterJudgeEvidenceTest {
     void anIsolatedBrokersOldMetadataIsNotUsed() {
         respond(1_000, view(11), 1);
         respond(1_000, view(1), 2);
-        respond(1_000, new NodeView("cluster", 0, nodes(3), false, true), 3);
+        respond(1_000, new NodeView("cluster", 0, nodes(3), false, true, true), 3);
 
         assertEquals(BROKERS, at(1_000).brokers());
         assertEquals(nodes(1, 2), at(1_000).usableBrokers());
@@ -275,7 +275,7 @@ class ClusterJudgeEvidenceTest {
     void aFencedBrokerIsNeitherUsableNorKnownToRun() {
         List<Node> brokers = List.of(BROKERS.get(0), new Node(2, "host", 2, null, true));
         respond(1_000, view(0), 1);
-        respond(1_000, new NodeView("cluster", 0, brokers, false, true), 1, 2);
+        respond(1_000, new NodeView("cluster", 0, brokers, false, true, true), 1, 2);
 
         assertEquals(nodes(1), at(1_000).usableBrokers());
         assertEquals(Set.of(1), at(1_000).running());
@@ -284,7 +284,7 @@ class ClusterJudgeEvidenceTest {
     @Test
     void anotherClusterTakesOverOnlyAfterEveryBrokerHasFailed() {
         seen.followsNewCluster = true;
-        NodeView other = new NodeView("other", 0, nodes(1), false, true);
+        NodeView other = new NodeView("other", 0, nodes(1), false, true, true);
         respond(1_000, other, 1);
         assertEquals(PortState.SILENT, at(1_000).portOf(1));
 
@@ -297,7 +297,7 @@ class ClusterJudgeEvidenceTest {
     @CsvSource({"a wait belongs to one cluster, false, CLOSED", "paused brokers may return, true, SILENT"})
     void anotherClusterDoesNotTakeOver(String reason, boolean followsNewCluster, PortState otherBrokers) {
         seen.followsNewCluster = followsNewCluster;
-        NodeView other = new NodeView("other", 0, nodes(1), false, true);
+        NodeView other = new NodeView("other", 0, nodes(1), false, true, true);
         respond(1_000, other, 1);
         react(2_000, otherBrokers, 2, 3);
         respond(2_000, other, 1);
@@ -307,19 +307,32 @@ class ClusterJudgeEvidenceTest {
     }
 
     @Test
+    void anOlderBrokerDoesNotRemoveAFencedOneFromTheList() {
+        List<Node> withFenced = List.of(BROKERS.get(0), BROKERS.get(1), new Node(3, "host", 3, null, true));
+        respond(1_000, new NodeView("cluster", 1, withFenced, false, true, true), 1);
+
+        respond(1_000, new NodeView("cluster", 2, nodes(1, 2), false, true, false), 2);
+        assertEquals(withFenced, at(1_000).brokers());
+
+        respond(2_000, new NodeView("cluster", 3, nodes(1, 2), false, true, true), 1);
+        assertEquals(nodes(1, 2), at(2_000).brokers(), "the broker has been unregistered");
+    }
+
+    @Test
     void aControllerOfAnotherClusterIsNoVoter() {
         seen.addVoters(nodes(11));
 
-        respond(1_000, new NodeView("other", 0, nodes(11), true, true), 11);
+        respond(1_000, new NodeView("other", 0, nodes(11), true, true, true), 11);
         assertEquals(PortState.SILENT, at(1_000).portOf(11));
 
-        respond(2_000, new NodeView("", 0, List.of(), true, true), 11);
+        respond(2_000, new NodeView("", 0, List.of(), true, true, true), 11);
         assertEquals(PortState.RESPONDS, at(2_000).portOf(11));
     }
 
     @Test
     void aConfigurationAddsNoVoterToThoseThatAreKnown() {
-        Observations ofController = new Observations(new NodeView("cluster", 0, nodes(11), true, true), HANDSHAKE_MS);
+        Observations ofController =
+                new Observations(new NodeView("cluster", 0, nodes(11), true, true, true), HANDSHAKE_MS);
         Node moved = new Node(11, "moved", 11);
         ofController.addVoters(List.of(moved, new Node(12, "host", 12)));
 
@@ -346,7 +359,7 @@ class ClusterJudgeEvidenceTest {
 
     @Test
     void aBootstrapAddressSuppliesTheBrokersOnlyAfterAllKnownOnesHaveFailed() {
-        NodeView returned = new NodeView("cluster", 0, nodes(4), false, true);
+        NodeView returned = new NodeView("cluster", 0, nodes(4), false, true, true);
         seen.onBootstrapResponded(returned);
         assertEquals(BROKERS, at(0).brokers());
 

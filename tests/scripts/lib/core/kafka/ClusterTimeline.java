@@ -134,7 +134,7 @@ final class ClusterTimeline {
     }
 
     private NodeView viewOf(int id) {
-        return new NodeView("cluster", offsets.getOrDefault(id, 0L), nodes(brokers), !brokers.contains(id), true);
+        return new NodeView("cluster", offsets.getOrDefault(id, 0L), nodes(brokers), !brokers.contains(id), true, true);
     }
 
     private List<QuorumSample.Replica> replicas(Stream<Integer> ids) {

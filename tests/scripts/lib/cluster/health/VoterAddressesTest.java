@@ -1,0 +1,87 @@
+package scripts.lib.cluster.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.kafka.PortState;
+
+/** Checks what follows from the voters' controller ports. Voter 1 is the leader. */
+class VoterAddressesTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "all accept,                 OPEN OPEN OPEN,               '',  false, true",
+        "a firewall rejects,         CLOSED CLOSED CLOSED,         '',  true,  true",
+        "a firewall drops,           NO_ROUTE NO_ROUTE NO_ROUTE,   '',  true,  true",
+        "a follower is out of reach, OPEN NO_ROUTE OPEN,           '',  true,  true",
+        "the leader is out of reach, NO_ROUTE CLOSED OPEN,         '',  true,  true",
+        "a follower refuses,         OPEN OPEN CLOSED,             3,   false, false",
+        "one of five refuses,        OPEN OPEN OPEN OPEN CLOSED,   5,   false, true",
+        "two of five refuse,         OPEN OPEN OPEN CLOSED CLOSED, 4 5, false, false",
+        "a single voter,             CLOSED,                       '',  false, false"
+    })
+    void judgesThePorts(String situation, String states, String faulty, boolean isAssumed, boolean canLeaderRestart) {
+        Map<Node, PortState> ports = new LinkedHashMap<>();
+        List<Integer> voters = new ArrayList<>();
+        for (String state : states.split(" ")) {
+            int id = voters.size() + 1;
+            voters.add(id);
+            ports.put(new Node(id, "host" + id, 9093), PortState.valueOf(state));
+        }
+        QuorumHealth quorum = new QuorumHealth(1, voters, voters, List.of(), "");
+
+        VoterAddresses addresses = new VoterAddresses(quorum, ports);
+
+        assertEquals(faulty, nodesOf(addresses), situation);
+        assertEquals(isAssumed, addresses.assumption().isPresent(), situation);
+        assertEquals(canLeaderRestart, canRestart(addresses, 1), situation);
+        if (voters.size() > 1) {
+            assertEquals(true, canRestart(addresses, 2), "a follower's restart causes no election");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a A c, 2", "a b b, 2 3", "a b c, ''"})
+    void aSharedAddressIsWrongEvenBehindAFirewall(String hosts, String faulty) {
+        Map<Node, PortState> ports = new LinkedHashMap<>();
+        for (String host : hosts.split(" ")) {
+            ports.put(new Node(ports.size() + 1, host, 9093), PortState.NO_ROUTE);
+        }
+        List<Integer> voters = List.of(1, 2, 3);
+
+        var addresses = new VoterAddresses(new QuorumHealth(1, voters, voters, List.of(), ""), ports);
+
+        assertEquals(faulty, nodesOf(addresses));
+        assertEquals(faulty.isEmpty(), canRestart(addresses, 1));
+    }
+
+    private static String nodesOf(VoterAddresses addresses) {
+        return addresses.problems().stream()
+                .map(problem -> String.valueOf(problem.node()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static boolean canRestart(VoterAddresses addresses, int node) {
+        var health = new ClusterHealth(
+                addresses.quorum(),
+                List.of(),
+                addresses.problems(),
+                Set.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Set.of(),
+                List.of());
+        return RestartForecast.of(health, node).exitCode() == Cli.OK;
+    }
+}

@@ -14,19 +14,17 @@ import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.StandardOpenOption.*;
 import static java.util.stream.Collectors.*;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.*;
 import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.core.*;
-import com.github.dockerjava.core.DockerClientConfigDelegate;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import com.google.common.hash.Hashing;
 import com.sun.security.auth.module.UnixSystem;
@@ -580,11 +578,14 @@ public class KillNode implements Callable<Integer> {
     private static class Docker extends DockerEngine implements NodeRuntime {
         private static final String NODE_LABEL = "kraft-lab.node";
         private static final String COMPOSE_NETWORK = "kraft-lab_default";
+        private static final String ONE_OFF = "/Config/Labels/com.docker.compose.oneoff";
+        private static final int SIGKILL_EXIT_CODE = 137;
 
-        /** The Compose file gives a node this long to shut down. */
-        private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+        /** If a container sets no grace period, the engine's default is at most this long. */
+        private static final int DEFAULT_GRACE_SECONDS = 30;
 
         final Duration timeout;
+        private final Map<Integer, Integer> restartCounts = new ConcurrentHashMap<>();
 
         Docker(Duration timeout) {
             super(timeout);
@@ -593,51 +594,87 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public Instant fault(Target node, Mode mode) {
-            InspectContainerResponse container = inspect(node);
-            String id = container.getId();
+            JsonNode container = inspect(node);
+            String id = container.path("Id").asText();
             String network = networkOf(container);
             Instant at = Instant.now();
-            SyncDockerCmd<?> command = switch (mode) {
-                case KILL -> engine.killContainerCmd(id);
-                case STOP -> engine.stopContainerCmd(id);
-                case PAUSE -> engine.pauseContainerCmd(id);
+            switch (mode) {
+                case KILL -> execute(engine.killContainerCmd(id));
+                case STOP -> stop(id, Container.gracePeriodOf(container));
+                case PAUSE -> execute(engine.pauseContainerCmd(id));
                 case DISCONNECT ->
-                    engine.disconnectFromNetworkCmd().withContainerId(id).withNetworkId(network);
+                    execute(engine.disconnectFromNetworkCmd()
+                            .withContainerId(id)
+                            .withNetworkId(network));
                 case ISOLATE -> throw new IllegalArgumentException("Docker can't isolate a node.");
-            };
-            execute(command);
+            }
 
             // The engine's time of exit is more exact, unless the engine has another clock, as in a virtual machine.
-            Instant exit =
-                    mode == Mode.KILL ? Instant.parse(inspect(node).getState().getFinishedAt()) : at;
+            Instant exit = mode == Mode.KILL ? Container.of(inspect(node)).stoppedAt : at;
             return exit.isBefore(at) || exit.isAfter(Instant.now()) ? at : exit;
+        }
+
+        /** docker-java's command would replace the container's grace period with 10 s. */
+        private void stop(String id, Duration gracePeriod) {
+            ask(timeout.plus(gracePeriod), () -> send(Request.Method.POST, "/containers/" + id + "/stop"));
         }
 
         /** Reverts any combination of faults. */
         @Override
         public Instant restore(Target node) {
-            InspectContainerResponse container = inspect(node);
+            JsonNode container = inspect(node);
+            String id = container.path("Id").asText();
+            if (container.at("/State/Restarting").asBoolean()) {
+                throw new Exit(FAILED, "It crashed, and Docker will restart it. See 'docker logs " + node.name + "'.");
+            }
+
             Instant at = Instant.now();
-            if (container.getState().getPaused()) {
-                execute(engine.unpauseContainerCmd(container.getId()));
+            if (container.at("/State/Paused").asBoolean()) {
+                execute(engine.unpauseContainerCmd(id));
             }
             if (isDisconnected(container)) {
                 // The disconnect has removed the published port, and the alias by which the other nodes find this one.
                 execute(engine.connectToNetworkCmd()
-                        .withContainerId(container.getId())
+                        .withContainerId(id)
                         .withNetworkId(networkOf(container))
                         .withContainerNetwork(new ContainerNetwork().withAliases(node.name)));
             }
-            if (!container.getState().getRunning()) {
-                execute(engine.startContainerCmd(container.getId()));
+            if (stateOf(container) == State.DOWN) {
+                execute(engine.startContainerCmd(id));
             }
             return at;
         }
 
+        /** A restart policy may have started the container again since the previous call. */
+        @Override
+        public void requireAlive(Target node) {
+            JsonNode container = inspect(node);
+            int restarts = container.path("RestartCount").asInt();
+            Integer earlier = restartCounts.put(node.id, restarts);
+            if (stateOf(container) == State.DOWN || (earlier != null && restarts > earlier)) {
+                throw new Exit(FAILED, node.name + " exited unexpectedly. See 'docker logs " + node.name + "'.");
+            }
+        }
+
+        boolean wasKilled(Target node) {
+            return inspect(node).at("/State/ExitCode").asInt() == SIGKILL_EXIT_CODE;
+        }
+
         @Override
         public List<Target> nodes() {
-            var nodes = inspectAll(NODE_LABEL).stream().map(this::toTarget);
+            var nodes = findByLabel(NODE_LABEL).stream().map(this::toTarget);
             return nodes.sorted(Comparator.comparing(Target::id)).toList();
+        }
+
+        /** A word such as kafka1 doesn't mean the lab's node 1 if it is the name of another container. */
+        @Override
+        public String translate(String word) {
+            boolean isNickname =
+                    !NodeName.toId(word).equals(word) && nodes().stream().noneMatch(node -> node.name.equals(word));
+            if (isNickname && listAll().stream().anyMatch(container -> container.name.equals(word))) {
+                throw new Exit(USAGE, "The container " + word + " isn't one of the lab's nodes. Use a node's ID.");
+            }
+            return word;
         }
 
         @Override
@@ -653,69 +690,75 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Docker reports the network's name as the network mode, but Podman reports "bridge". */
-        private static String networkOf(InspectContainerResponse container) {
-            String mode = container.getHostConfig().getNetworkMode();
+        private static String networkOf(JsonNode container) {
+            String mode = container.at("/HostConfig/NetworkMode").asText();
             String original = "bridge".equals(mode) ? COMPOSE_NETWORK : mode;
-            Set<String> connected = container.getNetworkSettings().getNetworks().keySet();
-            return connected.size() == 1 ? connected.iterator().next() : original;
+            JsonNode connected = container.at("/NetworkSettings/Networks");
+            return connected.size() == 1 ? connected.fieldNames().next() : original;
         }
 
         private void execute(SyncDockerCmd<?> command) {
-            ask(timeout.plus(GRACE_PERIOD), command::exec);
+            ask(timeout.plusSeconds(DEFAULT_GRACE_SECONDS), command::exec);
         }
 
-        InspectContainerResponse inspect(Target node) {
-            return inspectAll(NODE_LABEL + "=" + node.id).stream()
-                    .findFirst()
-                    .orElseThrow(() -> new Exit(FAILED, node.name + " has no container. Run 'docker compose up'."));
+        JsonNode inspect(Target node) {
+            List<JsonNode> found = findByLabel(NODE_LABEL + "=" + node.id);
+            if (found.isEmpty()) {
+                throw new Exit(FAILED, node.name + " has no container. Run 'docker compose up'.");
+            } else if (found.size() > 1) {
+                throw new Exit(REFUSED, "Several containers have the labels of " + node.name + ". Keep only one.");
+            }
+            return ask(timeout, () -> inspect(found.get(0).path("Id").asText()));
         }
 
-        private List<InspectContainerResponse> inspectAll(String label) {
-            var labels = List.of("com.docker.compose.project=kraft-lab", "com.docker.compose.oneoff=False", label);
-            var list = engine.listContainersCmd().withShowAll(true).withLabelFilter(labels);
-            return ask(timeout, () -> {
-                var inspections = list.exec().stream().map(found -> engine.inspectContainerCmd(found.getId()));
-                return inspections.map(InspectContainerCmd::exec).toList();
-            });
+        /** Leaves out the containers of 'docker compose run'. podman-compose doesn't set that label at all. */
+        private List<JsonNode> findByLabel(String label) {
+            return ask(timeout, () -> inspectAll("com.docker.compose.project=kraft-lab", label)).stream()
+                    .filter(found -> !found.at(ONE_OFF).asText().equals("True"))
+                    .toList();
         }
 
-        private Target toTarget(InspectContainerResponse container) {
-            String roles = Stream.of(container.getConfig().getEnv())
+        List<Container> listAll() {
+            return ask(timeout, this::inspectAll).stream().map(Container::of).toList();
+        }
+
+        private Target toTarget(JsonNode container) {
+            var variables = container.at("/Config/Env").valueStream().map(JsonNode::asText);
+            String roles = variables
                     .filter(variable -> variable.startsWith("KAFKA_PROCESS_ROLES="))
                     .map(variable -> variable.split("=", 2)[1])
                     .collect(joining());
 
             // The port is published under its own number, on LAB_HOST or else on the engine's machine.
-            var ports = container.getHostConfig().getPortBindings().getBindings();
-            int port = ports.isEmpty() ? -1 : ports.keySet().iterator().next().getPort();
+            Iterator<String> ports = container.at("/HostConfig/PortBindings").fieldNames();
+            int port = ports.hasNext() ? Integer.parseInt(ports.next().split("\\D")[0]) : -1;
             String engineHost = uri.getScheme().equals("tcp") ? uri.getHost() : "localhost";
             String host = Utils.isBlank(System.getenv("LAB_HOST")) ? engineHost : System.getenv("LAB_HOST");
 
-            Map<String, String> labels = container.getConfig().getLabels();
-            int id = Integer.parseInt(labels.get(NODE_LABEL));
-            return new Target(id, labels.get("com.docker.compose.service"), host, port, roles, stateOf(container));
+            int id = container.at("/Config/Labels/" + NODE_LABEL).asInt();
+            return new Target(id, Container.of(container).service, host, port, roles, stateOf(container));
         }
 
-        static State stateOf(InspectContainerResponse container) {
-            if (!container.getState().getRunning()) {
+        /** Between the attempts of a restart policy, Docker calls a container both running and restarting. */
+        static State stateOf(JsonNode container) {
+            if (!container.at("/State/Running").asBoolean()
+                    || container.at("/State/Restarting").asBoolean()) {
                 return State.DOWN;
-            } else if (container.getState().getPaused()) {
+            } else if (container.at("/State/Paused").asBoolean()) {
                 return State.PAUSED;
             }
             return isDisconnected(container) ? State.DISCONNECTED : State.RUNNING;
         }
 
         /** Only the lab's own containers are ever disconnected, because only their networks and aliases are known. */
-        private static boolean isDisconnected(InspectContainerResponse container) {
-            return Container.labelsOf(container).containsKey(NODE_LABEL)
-                    && container.getNetworkSettings().getNetworks().isEmpty();
+        private static boolean isDisconnected(JsonNode container) {
+            return container.at("/Config/Labels").has(NODE_LABEL)
+                    && container.at("/NetworkSettings/Networks").isEmpty();
         }
     }
 
     /** The containers of a cluster that kraft-lab didn't start. They are never removed or recreated. */
     private static final class OtherContainers extends Docker {
-        private static final int SIGKILL_EXIT_CODE = 137;
-
         /** Matches a container's ID, followed by its node's ID, host, port and roles. */
         private static final Pattern REMEMBERED_NODE =
                 Pattern.compile("([^; ]+) (\\d{1,9}) (\\S+) (\\d{1,5}) ([a-z,]*)");
@@ -729,20 +772,7 @@ public class KillNode implements Callable<Integer> {
             super(clients.timeout());
             this.clients = clients;
             memoryFile = dataDir.resolveSibling("containers.properties");
-            search = new ContainerSearch(ask(timeout, this::listAll), Endpoint.parse(clients.addresses()), recall());
-        }
-
-        private List<Container> listAll() {
-            List<Container> all = new ArrayList<>();
-            for (var listed : engine.listContainersCmd().withShowAll(true).exec()) {
-                try {
-                    all.add(Container.of(
-                            engine.inspectContainerCmd(listed.getId()).exec()));
-                } catch (NotFoundException e) {
-                    // The container has been removed since it was listed.
-                }
-            }
-            return all;
+            search = new ContainerSearch(listAll(), Endpoint.parse(clients.addresses()), recall());
         }
 
         boolean isEngineLocal() {
@@ -791,24 +821,21 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public void requireReversible(Target node, Mode mode) {
-            if (mode != Mode.PAUSE
-                    && Boolean.TRUE.equals(inspect(node).getHostConfig().getAutoRemove())) {
-                throw new Exit(
-                        REFUSED,
-                        "The container " + node.name
-                                + " was started with --rm, so Docker would delete it. Use --mode pause.");
+            JsonNode settings = inspect(node).path("HostConfig");
+            boolean isPortChosen = containerOf(node).publishes(node.toNode())
+                    && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port);
+            boolean isRemovedAtExit = settings.path("AutoRemove").asBoolean();
+            if (mode != Mode.PAUSE && (isRemovedAtExit || isPortChosen)) {
+                String problem = isRemovedAtExit
+                        ? " was started with --rm, so Docker would delete it."
+                        : " has a port that Docker chose, so it could restart with another one.";
+                throw new Exit(REFUSED, "The container " + node.name + problem + " Use --mode pause.");
             }
         }
 
-        /** The service kafka1 needn't run node 1. */
         @Override
         public String translate(String word) {
-            return placements.stream()
-                    .filter(each ->
-                            each.isCertain() && each.container().hostNames.contains(word) && !word.equals("controller"))
-                    .map(each -> String.valueOf(each.node.id))
-                    .findFirst()
-                    .orElse(word);
+            return word.equals("controller") ? word : search.translate(word, placements);
         }
 
         @Override
@@ -818,24 +845,14 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void requireAlive(Target node) {
-            if (stateOf(inspect(node)) == State.DOWN) {
-                throw new Exit(FAILED, node.name + " exited unexpectedly. See 'docker logs " + node.name + "'.");
-            }
-        }
-
-        @Override
         public Optional<ImpactModel.LinkFaults> linkFaults() {
             return Optional.empty();
         }
 
         @Override
-        InspectContainerResponse inspect(Target node) {
-            return ask(timeout, engine.inspectContainerCmd(containerOf(node).id)::exec);
-        }
-
-        boolean wasKilled(Target node) {
-            return Objects.equals(inspect(node).getState().getExitCodeLong(), (long) SIGKILL_EXIT_CODE);
+        JsonNode inspect(Target node) {
+            String id = containerOf(node).id;
+            return ask(timeout, () -> inspect(id));
         }
 
         Container containerOf(Target node) {
@@ -940,6 +957,28 @@ public class KillNode implements Callable<Integer> {
                     .toList();
         }
 
+        /** The container kafka1 needn't run node 1, so its name stands only for the node that was placed in it. */
+        String translate(String word, List<Placement> placements) {
+            Predicate<Placement> hasId = each -> word.equals(String.valueOf(each.node.id));
+            boolean isFullName =
+                    placements.stream().noneMatch(hasId) && all.stream().anyMatch(each -> each.name.equals(word));
+            Predicate<Container> isNamed = each -> isFullName
+                    ? each.name.equals(word)
+                    : each.hostNames.stream().anyMatch(word::equalsIgnoreCase);
+            List<Placement> meant = placements.stream()
+                    .filter(hasId.or(each -> each.candidates.stream().anyMatch(isNamed)))
+                    .toList();
+
+            if (meant.size() == 1) {
+                return String.valueOf(meant.get(0).node.id);
+            } else if (meant.isEmpty()
+                    && (word.matches("all|random") || all.stream().noneMatch(isNamed))) {
+                return word;
+            }
+            String problem = meant.isEmpty() ? "names a container that runs no known node" : "matches several nodes";
+            throw new Exit(USAGE, "'" + word + "' " + problem + ". Use a name that 'nodes --runtime docker' lists.");
+        }
+
         private List<Container> inOwnProjects() {
             Container latest = latest().orElseThrow();
             List<Container> current = atBootstrap()
@@ -962,10 +1001,16 @@ public class KillNode implements Callable<Integer> {
 
         private Placement placeBroker(Target node, List<Container> own) {
             List<Container> atPort = own.stream()
-                    .filter(container -> container.publishes(node.toNode()))
+                    .filter(container -> container.publishes(node.toNode()) || hasRun(container, node))
                     .toList();
             List<Container> live = atPort.stream().filter(Container::isLive).toList();
             return new Placement(node, live.isEmpty() ? atPort : live);
+        }
+
+        /** A stopped container shows no port if Docker chose it, or if the engine can't inspect the container. */
+        private boolean hasRun(Container container, Target node) {
+            Target earlier = remembered.get(container.id);
+            return !container.isLive() && earlier != null && earlier.id == node.id && earlier.port == node.port;
         }
 
         /** A controller's port is rarely published, but the other nodes reach it by its container's name. */
@@ -1060,51 +1105,47 @@ public class KillNode implements Callable<Integer> {
             List<Node> ports,
             State state,
             Instant stoppedAt) {
-        static Container of(InspectContainerResponse found) {
-            String name = found.getName().replaceFirst("^/", "");
-            String service = labelsOf(found).getOrDefault("com.docker.compose.service", name);
-            String origin = found.getConfig().getImage() + " on the network "
-                    + found.getHostConfig().getNetworkMode();
+        static Container of(JsonNode found) {
+            String name = found.path("Name").asText().replaceFirst("^/", "");
+            String service =
+                    found.at("/Config/Labels/com.docker.compose.service").asText(name);
+            String origin = found.at("/Config/Image").asText() + " on the network "
+                    + found.at("/HostConfig/NetworkMode").asText();
             List<String> hostNames = new ArrayList<>(
-                    Arrays.asList(name, service, found.getConfig().getHostName()));
-            for (ContainerNetwork network : Objects.requireNonNullElse(
-                            found.getNetworkSettings().getNetworks(), Map.<String, ContainerNetwork>of())
-                    .values()) {
-                hostNames.addAll(Objects.requireNonNullElse(network.getAliases(), List.of()));
+                    List.of(name, service, found.at("/Config/Hostname").asText(name)));
+            for (JsonNode network : found.at("/NetworkSettings/Networks")) {
+                network.path("Aliases").forEach(alias -> hostNames.add(alias.asText()));
             }
 
-            String finished = found.getState().getFinishedAt();
+            // A port that Docker has chosen is known only while the container runs.
+            var ports = Stream.of(found.at("/HostConfig/PortBindings"), found.at("/NetworkSettings/Ports"));
             return new Container(
-                    found.getId(),
+                    found.path("Id").asText(),
                     name,
-                    labelsOf(found).getOrDefault("com.docker.compose.project", origin),
+                    found.at("/Config/Labels/com.docker.compose.project").asText(origin),
                     service,
                     hostNames,
-                    portsOf(found),
+                    ports.flatMap(Container::portsOf).toList(),
                     Docker.stateOf(found),
-                    finished == null ? Instant.MIN : Instant.parse(finished));
+                    Instant.parse(found.at("/State/FinishedAt").asText(Instant.EPOCH.toString())));
         }
 
-        static Map<String, String> labelsOf(InspectContainerResponse found) {
-            return Objects.requireNonNullElse(found.getConfig().getLabels(), Map.of());
+        /** A negative value tells Docker to wait without a limit. */
+        static Duration gracePeriodOf(JsonNode found) {
+            int seconds = found.at("/Config/StopTimeout").asInt(Docker.DEFAULT_GRACE_SECONDS);
+            return Duration.ofSeconds(seconds < 0 ? Integer.MAX_VALUE : seconds);
         }
 
-        /** A port that Docker has chosen is known only while the container runs. */
-        private static List<Node> portsOf(InspectContainerResponse found) {
-            return Stream.of(
-                            found.getHostConfig().getPortBindings(),
-                            found.getNetworkSettings().getPorts())
-                    .filter(Objects::nonNull)
-                    .flatMap(ports -> ports.getBindings().entrySet().stream())
-                    .filter(port ->
-                            port.getValue() != null && port.getKey().toString().endsWith("/tcp"))
-                    .flatMap(port -> Stream.of(port.getValue()))
-                    .filter(binding -> String.valueOf(binding.getHostPortSpec()).matches("\\d+"))
+        /** Leaves out a binding with a range, 0 or no number, because those let Docker choose the port. */
+        static Stream<Node> portsOf(JsonNode bindings) {
+            return bindings.propertyStream()
+                    .filter(port -> !port.getKey().matches(".*/(udp|sctp)"))
+                    .flatMap(port -> port.getValue().valueStream())
+                    .filter(binding -> binding.path("HostPort").asText().matches("[1-9]\\d{0,4}"))
                     .map(binding -> new Node(
                             -1,
-                            Objects.toString(binding.getHostIp(), "").replaceFirst("^[0.:]+$", ""),
-                            Integer.parseInt(binding.getHostPortSpec())))
-                    .toList();
+                            binding.path("HostIp").asText("").replaceFirst("^[0.:]+$", ""),
+                            binding.path("HostPort").asInt()));
         }
 
         boolean isLive() {
@@ -1142,6 +1183,8 @@ public class KillNode implements Callable<Integer> {
 
     /** A connection to the engine that the docker command would use. */
     public static class DockerEngine {
+        private static final ObjectMapper PLAIN_JSON = new ObjectMapper();
+
         public final URI uri;
         public final DockerClient engine;
 
@@ -1151,25 +1194,48 @@ public class KillNode implements Callable<Integer> {
 
             engine = ask(timeout, () -> {
                 var http = new ZerodepDockerHttpClient.Builder().dockerHost(uri).sslConfig(config.getSSLConfig());
-                return DockerClientImpl.getInstance(new TolerantConfig(config), http.build());
+                return DockerClientImpl.getInstance(config, http.build());
             });
         }
 
-        /** An engine may report a value that docker-java doesn't know, such as the capability "all". */
-        private static final class TolerantConfig extends DockerClientConfigDelegate {
-            private final ObjectMapper mapper = new ObjectMapper()
-                    .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
-                    .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
+        /** Returns plain JSON, because docker-java's model rejects valid settings, such as a range of ports. */
+        public final JsonNode inspect(String id) {
+            return send(Request.Method.GET, "/containers/" + id + "/json");
+        }
 
-            TolerantConfig(DefaultDockerClientConfig config) {
-                super(config);
+        /** Inspects the containers that have all of these labels, whether or not they are running. */
+        public final List<JsonNode> inspectAll(String... labels) {
+            JsonNode filters = PLAIN_JSON.valueToTree(Map.of("label", labels));
+            String path = "/containers/json?all=true&filters=" + URLEncoder.encode(filters.toString(), UTF_8);
+            List<JsonNode> all = new ArrayList<>();
+            for (JsonNode listed : send(Request.Method.GET, path)) {
+                try {
+                    all.add(inspect(listed.path("Id").asText()));
+                } catch (DockerException e) {
+                    // A damaged container keeps its name and labels, so that no other one is mistaken for it.
+                    if (e.getHttpStatus() != HttpURLConnection.HTTP_NOT_FOUND) {
+                        ObjectNode damaged = listed.deepCopy();
+                        boolean isRunning = listed.path("State").asText().equals("running");
+                        damaged.putObject("State").put("Running", isRunning);
+                        all.add(damaged.put("Name", listed.at("/Names/0").asText())
+                                .set("Config", listed));
+                    }
+                }
             }
+            return all;
+        }
 
-            @Override
-            public ObjectMapper getObjectMapper() {
-                return mapper;
+        /** This has no timeout, so call it through {@link #ask}. */
+        public final JsonNode send(Request.Method method, String path) {
+            Request request = Request.builder().method(method).path(path).build();
+            try (var response = ((DockerClientImpl) engine).getHttpClient().execute(request)) {
+                String body = new String(response.getBody().readAllBytes(), UTF_8);
+                if (response.getStatusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
+                    throw new DockerException(body.strip(), response.getStatusCode());
+                }
+                return PLAIN_JSON.readTree(body);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
@@ -1808,9 +1874,9 @@ public class KillNode implements Callable<Integer> {
                 throw noCluster();
             }
 
-            var brokers = nodes.stream().filter(Target::isBroker);
+            var brokers = nodes.stream().filter(node -> node.isBroker() && node.port >= 0);
             String addresses = brokers.map(node -> node.host + ":" + node.port).collect(joining(","));
-            if (nodes.isEmpty()) {
+            if (addresses.isEmpty()) {
                 defaults.accept(LabCluster.DEFAULT_ADDRESSES, NO_FILE);
             } else {
                 defaults.accept(addresses, dataDir.resolve("client.properties"));
@@ -1820,7 +1886,7 @@ public class KillNode implements Callable<Integer> {
             // The containers advertise the default addresses, even if their engine is on another machine.
             String known =
                     runtime.kind() == RuntimeKind.DOCKER ? addresses + "," + LabCluster.DEFAULT_ADDRESSES : addresses;
-            boolean isAddressOwn = !nodes.isEmpty() && LabCluster.leadsTo(known, clients.addresses());
+            boolean isAddressOwn = !addresses.isEmpty() && LabCluster.leadsTo(known, clients.addresses());
             if (isAddressOwn
                     && !(allowsOtherContainers && Target.areAllDown(nodes) && haveOthersTakenOver(clients, runtime))) {
                 String name = clients.clusterName().replace(clients.addresses(), addresses);
@@ -2559,7 +2625,7 @@ public class KillNode implements Callable<Integer> {
             String at = done.at.toString();
             Boolean confirmed = isExternal ? done.isConfirmed : null;
             output.emit("fault", new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at, confirmed));
-            if (mode == Mode.STOP && runtime instanceof OtherContainers others && others.wasKilled(node)) {
+            if (mode == Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
                 output.say(
                         "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
                                 + " must use 'exec' to pass the signal on.",

@@ -44,9 +44,20 @@ class ContainerSearchTest {
         return new Target(id, "", "127.0.0.1", port, "broker,controller", State.UNKNOWN);
     }
 
+    private KillNode.ContainerSearch search() {
+        return new KillNode.ContainerSearch(containers, Endpoint.parse("127.0.0.1:1,127.0.0.1:2"), remembered);
+    }
+
+    private String translate(String word, Target... listed) {
+        return search().translate(word, search().place(List.of(listed)));
+    }
+
+    private void assertSelectsNothing(String word, Target... listed) {
+        assertEquals(Cli.USAGE, assertThrows(KillNode.Exit.class, () -> translate(word, listed)).code);
+    }
+
     private Map<Integer, String> place(Target... listed) {
-        var search = new KillNode.ContainerSearch(containers, Endpoint.parse("127.0.0.1:1,127.0.0.1:2"), remembered);
-        return search.place(List.of(listed)).stream()
+        return search().place(List.of(listed)).stream()
                 .collect(Collectors.toMap(
                         each -> each.node().id(), each -> each.container().name()));
     }
@@ -104,6 +115,51 @@ class ContainerSearchTest {
 
         assertEquals(Map.of(1, "course-a", 2, "course-b"), place());
         assertEquals(Map.of(1, "course-b", 2, "course-a"), place(broker(1, 2)));
+    }
+
+    @Test
+    void aServiceOfTheClusterComesBeforeThatOfAnotherProject() {
+        add("course", "kafka1", State.RUNNING, 1);
+        add("stale", "kafka1", State.DOWN, 1);
+        add("stale", "kafka2", State.DOWN, 2);
+
+        assertEquals("2", translate("kafka1", broker(2, 1)));
+        assertEquals("2", translate("KAFKA1", broker(2, 1)));
+        assertEquals("node2", translate("node2", broker(2, 1)));
+        assertSelectsNothing("kafka2", broker(2, 1));
+        assertSelectsNothing("stale-kafka1", broker(2, 1));
+    }
+
+    @Test
+    void aContainersOwnNameComesBeforeAnotherContainersService() {
+        add("course", "old-kafka", State.RUNNING, 1);
+        add("old", "kafka", State.DOWN, 1);
+
+        assertSelectsNothing("old-kafka", broker(1, 1));
+    }
+
+    @Test
+    void aNumberThatMeansTwoNodesIsRejected() {
+        add("course", "2", State.RUNNING, 1);
+        add("course", "7", State.RUNNING, 2);
+        add("stale", "1", State.DOWN, 3);
+        add("stale", "all", State.DOWN, 4);
+        Target[] nodes = {broker(1, 1), broker(2, 2)};
+
+        assertSelectsNothing("2", nodes);
+        assertEquals("2", translate("7", nodes));
+        assertEquals("1", translate("1", nodes));
+        assertEquals("all", translate("all", nodes));
+    }
+
+    /** The command then refuses that node, instead of taking kafka1 for node 1. */
+    @Test
+    void anUncertainContainerStandsForTheNodeThatItMayRun() {
+        add("course", "a", State.RUNNING, 1);
+        add("course", "kafka1", State.DOWN, 2);
+        add("course", "twin", State.DOWN, 2);
+
+        assertEquals("2", translate("kafka1", broker(1, 1), broker(2, 2)));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package scripts.lib.crashtest.app.container;
 
 import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.WaitResponse;
 import java.io.Closeable;
@@ -11,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -45,15 +43,11 @@ final class Container implements Program {
             copyOutput(log);
             engine.ask(client -> client.startContainerCmd(id).exec());
             engine.ask(client -> client.waitContainerCmd(id).exec(new ExitWatcher()));
-            pid = Objects.requireNonNullElse(state().getPidLong(), 0L);
+            pid = engine.stateOf(id).path("Pid").asLong();
         } catch (Cli.Exit e) {
             kill();
             throw new IOException(e.getMessage().replaceFirst("(?s).*\\{\"message\":\"(.*)\"}.*", "$1"));
         }
-    }
-
-    private InspectContainerResponse.ContainerState state() {
-        return engine.ask(client -> client.inspectContainerCmd(id).exec()).getState();
     }
 
     /** Unlike the engine's logs, an attachment works with every logging driver. */
@@ -158,7 +152,7 @@ final class Container implements Program {
 
     @Override
     public void resume() {
-        if (Boolean.TRUE.equals(state().getPaused())) {
+        if (engine.stateOf(id).path("Paused").asBoolean()) {
             engine.askIfPossible(client -> client.unpauseContainerCmd(id).exec());
         }
     }

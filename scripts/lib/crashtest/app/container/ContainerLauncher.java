@@ -33,10 +33,8 @@ public final class ContainerLauncher {
         Cli.require(Platform.hasPosixShell(), "crash-test can't run a container on Windows. Run it in WSL.");
 
         network = AppNetwork.find(engine, command.value("--network", "--net"));
-        var image = engine.askIfPossible(
-                client -> client.inspectImageCmd(command.image()).exec());
         Cli.require(
-                image.isPresent(),
+                engine.hasImage(command.image()),
                 "The Docker engine has no image '" + command.image() + "'. Build it, or run 'docker pull "
                         + command.image() + "'.");
     }
@@ -93,11 +91,7 @@ public final class ContainerLauncher {
 
     /** Removes the containers of this run, or of an earlier one that got SIGKILL. */
     public void removeLeftOver(Path owner) {
-        engine.ask(client -> client.listContainersCmd()
-                        .withShowAll(true)
-                        .withLabelFilter(List.of(labelOf(owner)))
-                        .exec())
-                .forEach(container -> engine.remove(container.getId()));
+        engine.findByLabel(labelOf(owner)).forEach(engine::remove);
     }
 
     private static String labelOf(Path owner) {

@@ -21,6 +21,7 @@
 //SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
+//SOURCES ../lib/cluster/runtime/LabContainers.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java

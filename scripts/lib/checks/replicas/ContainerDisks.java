@@ -4,6 +4,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.runtime.LabContainers;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.DockerCommand;
 import scripts.lib.core.os.OwnFiles;
@@ -38,10 +39,9 @@ final class ContainerDisks implements Closeable {
 
     private String find(int node) throws InterruptedException, IOException {
         try {
-            String ours = "label=com.docker.compose.project=kraft-lab";
-            String label = "label=kraft-lab.node=" + node;
-            List<String> command = List.of("docker", "ps", "-aq", "--filter", ours, "--filter", label);
-            String container = DockerCommand.run(Map.of(), command).strip();
+            List<String> command = LabContainers.listCommand("kraft-lab.node=" + node, "{{.ID}}");
+            List<String> found = LabContainers.valuesOfNodes(DockerCommand.run(Map.of(), command));
+            String container = found.size() == 1 ? found.get(0) : "";
             boolean isOfTheCluster = !container.isEmpty()
                     && LocalNode.properties(copy(container, "meta.properties", node))
                             .getProperty("cluster.id")

@@ -67,10 +67,8 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     private List<String> labels() throws Exception {
-        String format = "{{.Label \"kraft-lab.timeouts\"}}";
-        return run("docker", "ps", "-a", "--filter", PROJECT, "--filter", "label=kraft-lab.node", "--format", format)
-                .lines()
-                .toList();
+        List<String> command = LabContainers.listCommand("kraft-lab.node", "{{.Label \"kraft-lab.timeouts\"}}");
+        return LabContainers.valuesOfNodes(run(Map.of(), command));
     }
 
     @Override

@@ -437,7 +437,7 @@ public class KillNode implements Callable<Integer> {
                     throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
                 }
             }
-            return new Predictor(clients, known, runtime.linkFaults()).predict(fault, nodes);
+            return new Predictor(clientsFor(known), known, runtime.linkFaults()).predict(fault, nodes);
         }
 
         /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
@@ -473,7 +473,10 @@ public class KillNode implements Callable<Integer> {
             for (Target node : nodes) {
                 while (!isBack(node, deadlineNanos)) {
                     runtime.requireAlive(node);
-                    pause(deadlineNanos, node.name + " to respond. A broker can't finish starting without a quorum");
+                    pause(
+                            deadlineNanos,
+                            node.name + " to serve this client. A broker can't finish starting without a quorum. For"
+                                    + " other causes, such as a wrong address or password, run './jbang health'");
                     Thread.sleep(RETRY_INTERVAL_MS);
                 }
             }
@@ -498,7 +501,17 @@ public class KillNode implements Callable<Integer> {
             if (!node.isBroker()) {
                 return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
             }
-            return port == PortState.RESPONDS || (port == PortState.REJECTS && !isExternal);
+            return isExternal ? port == PortState.RESPONDS && !isPortTaken(node) : port.hasResponded();
+        }
+
+        /** A node of another cluster may have the same ID. */
+        private boolean isPortTaken(Target node) {
+            try (Contact cluster = Contact.first(clients, Contact.bootstrapNodes(clients), EndpointType.BROKER);
+                    Contact port = Contact.first(clients, List.of(node.toNode()), EndpointType.BROKER)) {
+                return cluster.view().isOtherCluster(port.view());
+            } catch (Contact.Unreachable nothingToCompare) {
+                return false;
+            }
         }
 
         public List<Target> resolve(List<String> targets) throws Exception {
@@ -518,8 +531,18 @@ public class KillNode implements Callable<Integer> {
         }
 
         private List<Target> select(List<Target> known, List<String> words) throws Exception {
-            return new Selector(clients, known)
+            return new Selector(clientsFor(known), known)
                     .select(words.stream().map(runtime::translate).toList());
+        }
+
+        /** If the runtime sees the processes, the port of a dead one is left out, as another cluster may have it. */
+        private Clients clientsFor(List<Target> known) {
+            String live = known.stream()
+                    .filter(node -> node.isBroker() && node.port >= 0 && node.state != State.DOWN)
+                    .map(node -> Endpoint.address(node.toNode()))
+                    .collect(joining(","));
+            boolean isUnknown = live.isEmpty() || known.stream().anyMatch(node -> node.state == State.UNKNOWN);
+            return isUnknown ? clients : clients.with(Map.of("bootstrap.servers", live));
         }
 
         /** Returns the nodes that got a fault, including one whose fault failed or is still in progress. */
@@ -1933,7 +1956,8 @@ public class KillNode implements Callable<Integer> {
                 }
             }
 
-            if (!hasOwnCluster && addresses.stream().noneMatch(address -> Endpoint.knock(address) == PortState.OPEN)) {
+            boolean mayMeanLab = kind == RuntimeKind.DOCKER || given.equals(LabCluster.addresses());
+            if (mayMeanLab && !hasOwnCluster && addresses.stream().noneMatch(address -> Endpoint.knock(address) == PortState.OPEN)) {
                 throw noCluster();
             }
 

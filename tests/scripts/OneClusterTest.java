@@ -71,6 +71,15 @@ class OneClusterTest {
     }
 
     @Test
+    void aNodeOfAnotherClusterIsNotTheOneThatWasStarted() {
+        own.portOfThird = OptionalInt.of(other.port());
+        String[] options = {"--restore", "--start-command=true", "--timeout=5s", "-b", own.address()};
+
+        TestCluster.run(KillNode::run, TestCluster.with(options, "2")).exits(Cli.OK);
+        TestCluster.run(KillNode::run, TestCluster.with(options, "3")).exits(Cli.MISSED);
+    }
+
+    @Test
     void aLateResponseFromAnotherClusterEndsTheObservation() throws Exception {
         other.handshakeDelayMs = 3_000;
         Clients both = own.clients(Clients::new).with(Map.of("bootstrap.servers", otherFirst));

@@ -4,13 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.OddCluster;
 import support.PlantedBrokers;
@@ -77,6 +80,15 @@ class UnreachableNodeTest {
             assertTrue(run.exits(Cli.UNREACHABLE).err().contains("the other brokers"), run.toString());
             assertFalse(run.err().contains("cluster up"), run.toString());
         }
+    }
+
+    @Test
+    void killNodeDoesNotAdviseANewClusterForAClosedAddress(@TempDir Path home) throws Exception {
+        var environment = Map.of("KRAFT_LAB_HOME", home.toString(), "DOCKER_HOST", "unix://" + home + "/no-engine");
+        TestCluster.Child kill = TestCluster.child(environment, KillNode.class, "1", "-b", "localhost:1");
+
+        assertEquals(Cli.UNREACHABLE, kill.awaitExit());
+        assertFalse(kill.text().contains("cluster up"), kill.text());
     }
 
     /** The mock answers late, so that requests are pending when the watcher is stopped. */

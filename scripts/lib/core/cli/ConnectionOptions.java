@@ -163,6 +163,14 @@ public class ConnectionOptions {
         return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
     }
 
+    /** If the user has chosen the addresses, their cluster probably exists, and only those brokers are down. */
+    String adviceForClosedPorts() {
+        boolean isGiven = hasExplicitAddress() || bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"));
+        return !isGiven && (hasDefaults || LabCluster.isAt(bootstrapServer))
+                ? " Start a cluster with './jbang cluster up', or specify your own with --bootstrap-server."
+                : " Check the address, or list the other brokers too, separated by commas.";
+    }
+
     public boolean hasExplicitAddress() {
         return spec.commandLine().getParseResult().hasMatchedOption("-b");
     }

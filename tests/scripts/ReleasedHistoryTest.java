@@ -90,16 +90,14 @@ class ReleasedHistoryTest {
                 "7785764/crash-test-records",
                 "61cc165/crash-test-calls",
                 "18f7ec8/crash-test-traces",
-                "a9c9444/crash-test-timeouts"
+                "a9c9444/crash-test-timeouts",
+                "2b2f54e/crash-test-keyed"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);
         Event stored = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
 
-        Map<String, Object> fields = ResultJson.write(
-                        ResultBuilder.from(Families.judge(HistoryFile.read(run, Families.CODEC))))
-                .asMap();
-        Event judged = new Event(JSON.std.mapFrom(JSON.std.asString(fields)));
+        Event judged = judge(run);
 
         assertEquals(stored.text("verdict"), judged.text("verdict"));
         assertEquals(stored.list("firstLost"), judged.list("firstLost"));
@@ -113,6 +111,23 @@ class ReleasedHistoryTest {
         if (!run.startsWith(RELEASE)) {
             assertEquals(stored.list("calls"), judged.list("calls"));
         }
+    }
+
+    /** The table has 6 rows for 88 records, so it would fail if it were judged as a journal. */
+    @Test
+    void aStoredKeyedTableIsStillJudgedByItsKeys() throws Exception {
+        Event judged = judge(RELEASE.resolveSibling("2b2f54e/crash-test-keyed"));
+
+        assertEquals("pass", judged.text("verdict"));
+        assertEquals(0, judged.whole("staleRows"));
+        assertEquals(Map.of("the sink", 6), judged.value("outputs"));
+    }
+
+    private static Event judge(Path run) throws Exception {
+        Map<String, Object> fields = ResultJson.write(
+                        ResultBuilder.from(Families.judge(HistoryFile.read(run, Families.CODEC))))
+                .asMap();
+        return new Event(JSON.std.mapFrom(JSON.std.asString(fields)));
     }
 
     private static List<String> countsOfRows(Event verdict) {

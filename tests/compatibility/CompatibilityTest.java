@@ -38,7 +38,7 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     /** After a release, update this commit, and remove the intended differences and the {@link Change} tests. */
-    static final String LATEST_RELEASE = "a9c9444a";
+    static final String LATEST_RELEASE = "2b2f54e6";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 

@@ -148,14 +148,16 @@ public class Lab implements Callable<Integer> {
         boolean isLocalChosen = common.isTyped("--data-dir")
                 || (common.isTyped("--runtime") && choice.runtime != KillNode.RuntimeKind.AUTO);
         Optional<NamedCluster> named = NamedCluster.findOtherThanLab(common);
-        if (named.isEmpty() || choice.isExternal() || isLocalChosen) {
+        if (named.isEmpty() || choice.isExternal()) {
             return;
         }
 
-        String problem =
-                named.get().describe() + ", but the lab tests a local cluster unless you add --runtime external.";
-        Cli.require(!named.get().isTyped(), problem);
-        common.say("Warning: %s", problem);
+        if (!isLocalChosen) {
+            String problem =
+                    named.get().describe() + ", but the lab tests a local cluster unless you add --runtime external.";
+            Cli.require(!named.get().isTyped(), problem);
+            common.say("Warning: %s", problem);
+        }
 
         // The other cluster's credentials would keep the clients from reaching the containers.
         if (!common.isTyped("--command-config")) {

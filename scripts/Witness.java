@@ -52,6 +52,7 @@ import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
@@ -337,7 +338,8 @@ public class Witness implements Callable<Integer> {
                 .map(argument -> argument.replace("{bootstrap}", bootstrap))
                 .toList();
 
-        ProcessBuilder builder = new ProcessBuilder(arguments).inheritIO();
+        ProcessBuilder builder =
+                ProgramEnvironment.forCluster(arguments, common).inheritIO();
         if (common.json) {
             // With --json, stdout is reserved for events.
             builder.redirectOutput(ProcessBuilder.Redirect.PIPE);

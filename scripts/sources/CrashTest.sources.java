@@ -9,6 +9,7 @@
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/DumpSignals.java

@@ -16,6 +16,7 @@
 //SOURCES ../lib/checks/reported/ReportedRecords.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
+//SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java

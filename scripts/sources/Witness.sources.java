@@ -24,6 +24,8 @@
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/cli/Await.java
+//SOURCES ../lib/core/cli/NamedCluster.java
+//SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/LivePrograms.java

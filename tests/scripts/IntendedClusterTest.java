@@ -200,12 +200,14 @@ class IntendedClusterTest {
         assertTrue(err.startsWith("Warning: " + option.split("=")[0] + " has no effect, because "), err);
     }
 
-    @Test
-    void theLabLeavesOutTheCredentialsOfTheClusterThatItIgnores() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "embedded", "docker"})
+    void theLabLeavesOutTheCredentialsOfTheClusterThatItIgnores(String runtime) throws Exception {
         name("KAFKA_COMMAND_CONFIG", "localhost:1");
         Lab lab = new Lab();
 
-        lab.common.run(lab, TestCluster.quiet(), TestCluster.quiet(), "--scenario=no-such-file");
+        lab.common.run(
+                lab, TestCluster.quiet(), TestCluster.quiet(), "--scenario=no-such-file", "--runtime=" + runtime);
         assertNull(lab.common.options.commandConfig);
     }
 }

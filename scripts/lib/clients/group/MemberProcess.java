@@ -13,6 +13,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.events.MemberEvent;
 
 /**
@@ -50,10 +51,8 @@ public final class MemberProcess implements RunningMember {
         command.addAll(Jvm.sharedArchiveOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment()
-                .remove("KAFKA_COMMAND_CONFIG"); // the command has the options of the cluster that is meant
-        process = builder.start();
+        // The arguments already select the cluster and its client properties.
+        process = ProgramEnvironment.withoutClientFile(command).start();
         reader = start(this::read);
         start(() -> error.complete(lastError())); // at the same time: it could not write on if nobody read that
     }

@@ -42,7 +42,7 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
                         cluster.describe(), command));
     }
 
-    private static Optional<String> readAddresses(ConnectionOptions options) {
+    static Optional<String> readAddresses(ConnectionOptions options) {
         if (options.commandConfig == null || options.commandConfig.equals(Path.of(""))) {
             return Optional.empty();
         }

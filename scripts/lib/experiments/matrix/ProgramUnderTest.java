@@ -65,7 +65,8 @@ final class ProgramUnderTest {
                 responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.options.bootstrapServer);
 
         ProgramCommand command = new ProgramCommand("--programs", plan.program().command());
-        program = new RunningProgram(command, Map.of("topic", topic, "bootstrap", bootstrap), log);
+        program = new RunningProgram(
+                command, Map.of("topic", topic, "bootstrap", bootstrap), cluster.cluster.common, log);
     }
 
     /** Returns true if the program has reported enough records, has stalled or has exited. Poll this regularly. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 
@@ -28,12 +29,15 @@ public final class RunningProgram {
      * Starts the program.
      *
      * @param placeholders the values of the command's placeholders, which must include "bootstrap"
+     * @param connection the run's connection to the tested cluster
      * @param output the file to which the program's stdout and stderr are appended
      */
-    public RunningProgram(ProgramCommand command, Map<String, String> placeholders, Path output) {
+    public RunningProgram(
+            ProgramCommand command, Map<String, String> placeholders, Cli.Common connection, Path output) {
         this.output = output;
 
-        ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(command.expand(placeholders)));
+        ProcessBuilder builder =
+                ProgramEnvironment.forCluster(OperatingSystem.inShell(command.expand(placeholders)), connection);
         builder.environment().put("KAFKA_BOOTSTRAP", placeholders.get("bootstrap"));
         // A Python program would otherwise lose its buffered output when it is killed.
         builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");

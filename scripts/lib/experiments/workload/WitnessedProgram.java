@@ -45,7 +45,7 @@ final class WitnessedProgram {
 
         Map<String, String> placeholders = new HashMap<>(values);
         placeholders.put("bootstrap", witness.bootstrap());
-        program = new RunningProgram(command, placeholders, output);
+        program = new RunningProgram(command, placeholders, cluster.common, output);
     }
 
     /** Returns the error message for a program that exited during startup, or empty if it is still running. */

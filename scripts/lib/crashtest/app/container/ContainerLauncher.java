@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.Program;
@@ -77,7 +78,7 @@ public final class ContainerLauncher {
 
     private static String create(List<String> words, Map<String, String> environment, Launch launch)
             throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(words)
+        ProcessBuilder builder = ProgramEnvironment.withoutClientFile(words)
                 .redirectInput(OperatingSystem.NULL_DEVICE)
                 .redirectError(ProcessBuilder.Redirect.appendTo(launch.log().toFile()));
         builder.environment().putAll(environment);

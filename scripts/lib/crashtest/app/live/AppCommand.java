@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.os.Platform;
 
 /** The command that starts the application or a companion, as the user typed it. */
@@ -53,7 +54,7 @@ public record AppCommand(List<String> words) {
 
     /** @param variables the command's own assignments take precedence over these */
     ProcessBuilder toProcess(Map<String, String> placeholders, Map<String, String> variables) {
-        ProcessBuilder process = new ProcessBuilder(expand(placeholders));
+        ProcessBuilder process = ProgramEnvironment.withoutClientFile(expand(placeholders));
         process.environment().putAll(variables);
         process.environment().putAll(assignments(placeholders));
         return process;
@@ -82,7 +83,8 @@ public record AppCommand(List<String> words) {
             throw new Cli.Exit(Cli.USAGE, "'docker run' must be the whole command, without a pipe or a redirection.");
         }
 
-        ProcessBuilder splitter = new ProcessBuilder(OperatingSystem.inShell("printf '%s\\0' " + line.strip()));
+        ProcessBuilder splitter =
+                ProgramEnvironment.withoutClientFile(OperatingSystem.inShell("printf '%s\\0' " + line.strip()));
         splitter.environment().put("KAFKA_BOOTSTRAP", "{bootstrap}");
         splitter.environment().put("KAFKA_BOOTSTRAP_SERVERS", "{bootstrap}");
         splitter.environment().put("SCHEMA_REGISTRY_URL", "{registry}");

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.AppWaits;
@@ -99,7 +100,8 @@ final class AppServices {
     ProcessBuilder toShell(String line, int instance, Path state) {
         Map<String, String> values =
                 setup.placeholders(connection.options.bootstrapServer, instance, state, realPlaceholders());
-        ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(Placeholders.inShellLine(line, values)));
+        ProcessBuilder builder =
+                ProgramEnvironment.withoutClientFile(OperatingSystem.inShell(Placeholders.inShellLine(line, values)));
         builder.environment().put("KAFKA_BOOTSTRAP", connection.options.bootstrapServer);
         return builder;
     }

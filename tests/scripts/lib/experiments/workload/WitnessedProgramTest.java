@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ class WitnessedProgramTest {
     @Test
     void givesUpOnASilentProgramAndStopsIt() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            WitnessedProgram program = start(brokers);
+            WitnessedProgram program = start(brokers, directory, "sleep " + SLEEP_SECONDS);
             try {
                 assertFalse(assertTimeoutPreemptively(
                         Duration.ofMinutes(1), () -> program.awaitWhileRunning(Duration.ofMillis(200), () -> false)));
@@ -50,7 +51,11 @@ class WitnessedProgramTest {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             var command = new ProgramCommand("--producer-command", "sleep 600");
             var producer = new UserProducer(
-                    clusterOf(brokers), command, "orders", directory.resolve("ledger"), directory.resolve("log"));
+                    clusterOf(brokers, directory),
+                    command,
+                    "orders",
+                    directory.resolve("ledger"),
+                    directory.resolve("log"));
             try {
                 Cli.Exit exit = assertThrows(Cli.Exit.class, () -> producer.startWithin(Duration.ZERO));
 
@@ -63,17 +68,45 @@ class WitnessedProgramTest {
         }
     }
 
-    private FoundCluster clusterOf(PlantedBrokers brokers) throws Exception {
-        Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
+    @Test
+    void theProgramDoesNotGetTheFileOfAnotherCluster() throws Exception {
+        Path file = Files.writeString(directory.resolve("other.properties"), "bootstrap.servers=localhost:1");
+
+        TestCluster.Child lab = TestCluster.child(
+                Map.of("KAFKA_COMMAND_CONFIG", file.toString()), PrintingLab.class, directory.toString());
+
+        assertEquals(Cli.OK, lab.awaitExit(), lab.text());
+        String output = Files.readString(directory.resolve("log"));
+        assertTrue(output.startsWith("unset localhost:"), output);
+    }
+
+    /** Runs a program that prints its variables. Only a new JVM can have another environment. */
+    static final class PrintingLab {
+        private PrintingLab() {}
+
+        public static void main(String... args) throws Exception {
+            Path directory = Path.of(args[0]);
+            String line = "echo ${KAFKA_COMMAND_CONFIG-unset} $KAFKA_BOOTSTRAP";
+            try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+                WitnessedProgram program = start(brokers, directory, line);
+                program.awaitWhileRunning(Duration.ofMinutes(1), () -> false);
+                program.stop();
+            }
+        }
+    }
+
+    private static FoundCluster clusterOf(PlantedBrokers brokers, Path directory) throws Exception {
+        Cli.Common common =
+                Connection.of("lab", ExperimentCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
         var settings = new ExperimentCluster.Settings(
                 KillNode.RuntimeKind.EXTERNAL, Optional.empty(), directory, null, null, directory);
         return new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
     }
 
-    private WitnessedProgram start(PlantedBrokers brokers) throws Exception {
-        FoundCluster cluster = clusterOf(brokers);
+    private static WitnessedProgram start(PlantedBrokers brokers, Path directory, String line) throws Exception {
+        FoundCluster cluster = clusterOf(brokers, directory);
 
-        var command = new ProgramCommand("--producer-command", "sleep " + SLEEP_SECONDS);
+        var command = new ProgramCommand("--producer-command", line);
         var program = new WitnessedProgram(cluster, command, directory.resolve("ledger"), directory.resolve("log"));
         program.start(Map.of(), event -> {}, () -> {});
         return program;

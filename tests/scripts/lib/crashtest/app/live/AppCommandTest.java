@@ -33,6 +33,25 @@ class AppCommandTest {
         return new String(process.getInputStream().readAllBytes(), UTF_8);
     }
 
+    @Test
+    void theApplicationGetsAFileOfClientPropertiesOnlyFromItsOwnCommand() throws Exception {
+        TestCluster.Child run = TestCluster.child(Map.of("KAFKA_COMMAND_CONFIG", "inherited"), PrintingRun.class);
+
+        assertEquals(Cli.OK, run.awaitExit(), run.text());
+        assertEquals(List.of("unset", "assigned"), run.text().lines().toList());
+    }
+
+    /** Starts applications that print the variable. Only a new JVM can have another environment. */
+    static final class PrintingRun {
+        private PrintingRun() {}
+
+        public static void main(String... args) throws Exception {
+            String script = "echo ${KAFKA_COMMAND_CONFIG-unset}";
+            System.out.print(outputOf("sh", "-c", script));
+            System.out.print(outputOf("KAFKA_COMMAND_CONFIG=assigned", "sh", "-c", script));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

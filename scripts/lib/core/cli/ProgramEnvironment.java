@@ -1,0 +1,59 @@
+package scripts.lib.core.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Prepares the processes of the user's programs. A program inherits KAFKA_COMMAND_CONFIG only if that file belongs to
+ * the tested cluster. An address in the file takes precedence over KAFKA_BOOTSTRAP, so the program would otherwise
+ * write to a cluster that the run ignores, or send that cluster's credentials to the tested one.
+ */
+public final class ProgramEnvironment {
+    private static final String CLIENT_FILE_VARIABLE = "KAFKA_COMMAND_CONFIG";
+
+    private ProgramEnvironment() {}
+
+    /** Prepares a process that needs none of the user's client properties, such as one for a private cluster. */
+    public static ProcessBuilder withoutClientFile(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().remove(CLIENT_FILE_VARIABLE);
+        return builder;
+    }
+
+    /** Prepares a process for the cluster of this connection, whose address must already be resolved. */
+    public static ProcessBuilder forCluster(List<String> command, Cli.Common connection) {
+        String file = System.getenv().getOrDefault(CLIENT_FILE_VARIABLE, "");
+        boolean keepsFile = !file.isEmpty() && belongsTo(connection.options, Path.of(file));
+        return keepsFile ? new ProcessBuilder(command) : withoutClientFile(command);
+    }
+
+    /** A file without an address belongs to the cluster only if the run's own clients use it. */
+    private static boolean belongsTo(ConnectionOptions tested, Path file) {
+        boolean isUsed = tested.commandConfig != null && isSameFile(tested.commandConfig, file);
+        Optional<String> named = readAddresses(file);
+        if (named.isEmpty()) {
+            return isUsed;
+        }
+
+        // With --bootstrap-server, the user may have chosen only some of the brokers in the file.
+        return LabCluster.leadsTo(tested.bootstrapServer, named.get())
+                || (isUsed && LabCluster.leadsTo(named.get(), tested.bootstrapServer));
+    }
+
+    private static Optional<String> readAddresses(Path file) {
+        ConnectionOptions reader = new Cli.Common().options;
+        reader.commandConfig = file;
+        return NamedCluster.readAddresses(reader);
+    }
+
+    private static boolean isSameFile(Path first, Path second) {
+        try {
+            return Files.isSameFile(first, second);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+}

@@ -42,7 +42,9 @@ import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Contact;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.RegexConverter;
+import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.events.EventFields;
@@ -101,7 +103,22 @@ class ConsumerPerf implements Callable<Integer> {
     List<PerfTest.Objective> objectives = List.of();
 
     @Mixin
-    Cli.Common common = new Cli.Common();
+    Cli.Common common = new Cli.Common() {
+        @Override
+        protected Runner runner(Object script, PrintWriter stdout, PrintWriter stderr) {
+            Runner runner = super.runner(script, stdout, stderr);
+            var usualHandler = runner.commandLine.getParameterExceptionHandler();
+            runner.commandLine.setParameterExceptionHandler((problem, arguments) -> {
+                int exitCode = usualHandler.handleParseException(problem, arguments);
+                runner.commandLine.getUnmatchedArguments().stream()
+                        .map(InputParser::optionName)
+                        .filter(REMOVED_OPTIONS::containsKey)
+                        .forEach(name -> say(REMOVED_OPTIONS.get(name)));
+                return exitCode;
+            });
+            return runner;
+        }
+    };
 
     @Mixin
     ConsumerOptions options = new ConsumerOptions();
@@ -179,6 +196,12 @@ class ConsumerPerf implements Callable<Integer> {
         @Option(names = "--print-metrics", description = "Print the consumer's metrics at the end.")
         boolean printMetrics;
     }
+
+    /** Apache's tool had these options before Kafka 4. As hidden options, they would make abbreviations ambiguous. */
+    private static final Map<String, String> REMOVED_OPTIONS = Map.of(
+            "--broker-list", "Use --bootstrap-server instead of --broker-list.",
+            "--threads", "Remove --threads. For more consumers, run this command several times with the same --group.",
+            "--num-fetch-threads", "Remove --num-fetch-threads, because Kafka's consumer has no fetcher threads.");
 
     private static final String TIMES = ", rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec";
     private static final String AMOUNTS = "data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec";

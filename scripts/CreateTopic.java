@@ -1935,6 +1935,11 @@ public class CreateTopic implements Callable<Integer> {
                     .toList();
         }
 
+        /** Removes the value from an argument such as --name=value or -nvalue. */
+        public static String optionName(String argument) {
+            return argument.replaceFirst("(?s)^(-\\p{L}|\\p{Pd}+[\\p{L}\\w.-]*).*", "$1");
+        }
+
         /** Replaces "-" with the words on stdin. */
         public static List<String> expandStdin(Collection<String> arguments) {
             return arguments.stream()
@@ -2111,7 +2116,7 @@ public class CreateTopic implements Callable<Integer> {
             addArguments(arguments);
         }
 
-        /** No command has an option such as --password, but the usage error would repeat its value. */
+        /** No command has an option such as --password, but an option with several values can swallow one. */
         void addArguments(List<String> arguments) {
             String previous = "";
             for (String argument : arguments) {
@@ -2884,22 +2889,34 @@ public class CreateTopic implements Callable<Integer> {
                     && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
         }
 
+        /** Any of picocli's errors could quote the value of an unknown option, which may contain a password. */
         private int explainUsage(CommandLine.ParameterException e, String[] arguments) {
             secretFinder.accept(List.of(arguments), List.of());
-            String message = output.secrets.hide(withTypedChoices(e.getMessage())) + " (see --help)";
-            if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
-                List<String> similar = similarOptions(unmatched);
-                message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+            List<String> unknown = new ArrayList<>(commandLine.getUnmatchedArguments());
+            unknown.removeIf(word -> !word.matches("(?s)\\p{Pd}+\\p{L}.*"));
+
+            // A value can look like another option.
+            for (int i = arguments.length - 1; i > 0; i--) {
+                if (unknown.contains(arguments[i - 1]) && !arguments[i - 1].contains("=")) {
+                    unknown.subList(1, unknown.size()).remove(arguments[i]);
+                }
             }
+
+            List<String> similar = similarOptions(new CommandLine.UnmatchedArgumentException(commandLine, unknown));
+            unknown.replaceAll(InputParser::optionName);
+            Exception safe = unknown.isEmpty() ? e : new CommandLine.UnmatchedArgumentException(commandLine, unknown);
+            String message = output.secrets.hide(withTypedChoices(safe.getMessage())) + " (see --help)";
+            message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
             return explain(new Exit(USAGE, message));
         }
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
             NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
             for (String name : e.getSuggestions()) {
                 if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                    char[] typed =
+                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
                     int mismatch = Arrays.mismatch(typed, name.toCharArray());
                     int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
                     bySharedLength

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.TerminalWidth;
 
@@ -46,8 +47,8 @@ public final class AllCommands {
         Optional<Alias> alias =
                 aliases.stream().filter(each -> each.name().equals(words[0])).findFirst();
         if (alias.isEmpty()) {
-            System.err.println(
-                    "Unknown command '" + words[0] + "'. " + Invocation.adapt("Run './jbang help' to list them."));
+            System.err.println("Unknown command '" + InputParser.optionName(words[0]) + "'. "
+                    + Invocation.adapt("Run './jbang help' to list them."));
             System.exit(Cli.USAGE);
         }
 

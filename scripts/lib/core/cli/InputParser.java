@@ -67,6 +67,11 @@ public final class InputParser {
                 .toList();
     }
 
+    /** Removes the value from an argument such as --name=value or -nvalue. */
+    public static String optionName(String argument) {
+        return argument.replaceFirst("(?s)^(-\\p{L}|\\p{Pd}+[\\p{L}\\w.-]*).*", "$1");
+    }
+
     /** Replaces "-" with the words on stdin. */
     public static List<String> expandStdin(Collection<String> arguments) {
         return arguments.stream()

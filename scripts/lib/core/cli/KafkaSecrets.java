@@ -45,7 +45,7 @@ public record KafkaSecrets(Secrets secrets) {
         addArguments(arguments);
     }
 
-    /** No command has an option such as --password, but the usage error would repeat its value. */
+    /** No command has an option such as --password, but an option with several values can swallow one. */
     void addArguments(List<String> arguments) {
         String previous = "";
         for (String argument : arguments) {

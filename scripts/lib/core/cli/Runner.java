@@ -128,22 +128,33 @@ public final class Runner {
                 && Output.stdoutType().stream().anyMatch(type -> type != Output.PIPE && type != Output.SOCKET);
     }
 
+    /** Any of picocli's errors could quote the value of an unknown option, which may contain a password. */
     private int explainUsage(CommandLine.ParameterException e, String[] arguments) {
         secretFinder.accept(List.of(arguments), List.of());
-        String message = output.secrets.hide(withTypedChoices(e.getMessage())) + " (see --help)";
-        if (e instanceof CommandLine.UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
-            List<String> similar = similarOptions(unmatched);
-            message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
+        List<String> unknown = new ArrayList<>(commandLine.getUnmatchedArguments());
+        unknown.removeIf(word -> !word.matches("(?s)\\p{Pd}+\\p{L}.*"));
+
+        // A value can look like another option.
+        for (int i = arguments.length - 1; i > 0; i--) {
+            if (unknown.contains(arguments[i - 1]) && !arguments[i - 1].contains("=")) {
+                unknown.subList(1, unknown.size()).remove(arguments[i]);
+            }
         }
+
+        List<String> similar = similarOptions(new CommandLine.UnmatchedArgumentException(commandLine, unknown));
+        unknown.replaceAll(InputParser::optionName);
+        Exception safe = unknown.isEmpty() ? e : new CommandLine.UnmatchedArgumentException(commandLine, unknown);
+        String message = output.secrets.hide(withTypedChoices(safe.getMessage())) + " (see --help)";
+        message += similar.isEmpty() ? "" : ". Did you mean " + String.join(" or ", similar) + "?";
         return explain(new Exit(USAGE, message));
     }
 
     /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
     private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-        char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
         NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
         for (String name : e.getSuggestions()) {
             if (!commandLine.getCommandSpec().findOption(name).hidden()) {
+                char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
                 int mismatch = Arrays.mismatch(typed, name.toCharArray());
                 int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
                 bySharedLength.computeIfAbsent(length, any -> new ArrayList<>()).add(name);

@@ -1,8 +1,8 @@
 package scripts.lib.crashtest.options;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,18 +24,30 @@ record OptionOverrides(List<Occurrence> occurrences) {
      * @param words the arguments as they were written
      */
     record Occurrence(Optional<OptionSpec> option, String value, List<String> words, boolean isFromFile) {
-        /** Takes an option's value from the following arguments, unless it is attached with an equals sign. */
-        static Occurrence read(String first, Iterator<String> following, CommandSpec command, boolean isFromFile) {
+        /**
+         * Takes an option's value from the following arguments, unless it is attached with an equals sign. An unknown
+         * option takes a value too, so that no error quotes that value as a stray word or as the name of a file.
+         */
+        static Occurrence read(String first, ListIterator<String> following, CommandSpec command, boolean isFromFile) {
             String[] parts = first.split("=", 2);
             Optional<OptionSpec> option =
                     Optional.ofNullable(command.optionsMap().get(parts[0]));
-            if (parts.length == 1
-                    && option.filter(spec -> spec.arity().min() > 0).isPresent()
-                    && following.hasNext()) {
+            boolean takesValue = option.map(spec -> spec.arity().min() > 0).orElseGet(() -> isValueNext(following));
+            if (parts.length == 1 && takesValue && following.hasNext()) {
                 String value = following.next();
                 return new Occurrence(option, value, List.of(first, value), isFromFile);
             }
             return new Occurrence(option, parts[parts.length - 1], List.of(first), isFromFile);
+        }
+
+        private static boolean isValueNext(ListIterator<String> following) {
+            if (!following.hasNext()) {
+                return false;
+            }
+
+            String next = following.next();
+            following.previous();
+            return !next.startsWith("-");
         }
 
         String name() {

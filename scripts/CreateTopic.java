@@ -1,6 +1,8 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
+//DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36

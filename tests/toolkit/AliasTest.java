@@ -112,15 +112,9 @@ class AliasTest {
     private static String classPath(Path script) throws Exception {
         Set<Path> sources = new LinkedHashSet<>();
         AloneTest.collect(script, sources);
-        Set<String> dependencies = new TreeSet<>();
-        for (Path source : sources) {
-            ContractTest.header(source).stream()
-                    .filter(line -> line.startsWith("//DEPS "))
-                    .forEach(dependencies::add);
-        }
         Path jar = folder.resolve(script.getFileName() + ".jar");
         if (Files.notExists(jar)) pack(sources, jar);
-        return jar + File.pathSeparator + AloneTest.classPath(dependencies);
+        return jar + File.pathSeparator + AloneTest.classPath(AloneTest.dependencies(script));
     }
 
     /** Packs what JBang would: the classes of these sources, taken from the tests' own jar, and the files they list. */

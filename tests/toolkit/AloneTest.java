@@ -98,6 +98,20 @@ class AloneTest {
         }
     }
 
+    /** Returns the {@code //DEPS} lines of a script and of all the sources that it lists. */
+    static Set<String> dependencies(Path script) throws Exception {
+        Set<Path> sources = new LinkedHashSet<>();
+        collect(script, sources);
+
+        Set<String> dependencies = new TreeSet<>();
+        for (Path source : sources) {
+            ContractTest.header(source).stream()
+                    .filter(line -> line.startsWith("//DEPS "))
+                    .forEach(dependencies::add);
+        }
+        return dependencies;
+    }
+
     /** Returns the class path that JBang resolves for these {@code //DEPS} lines. */
     static String classPath(Set<String> dependencies) throws Exception {
         if (!CLASS_PATHS.containsKey(dependencies)) {

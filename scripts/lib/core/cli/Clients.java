@@ -1,4 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
+//DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS org.slf4j:slf4j-simple:1.7.36
 
 package scripts.lib.core.cli;

@@ -1959,7 +1959,9 @@ public class KillNode implements Callable<Integer> {
             }
 
             boolean mayMeanLab = kind == RuntimeKind.DOCKER || given.equals(LabCluster.addresses());
-            if (mayMeanLab && !hasOwnCluster && addresses.stream().noneMatch(address -> Endpoint.knock(address) == PortState.OPEN)) {
+            if (mayMeanLab
+                    && !hasOwnCluster
+                    && addresses.stream().noneMatch(address -> Endpoint.knock(address) == PortState.OPEN)) {
                 throw noCluster();
             }
 
@@ -4770,6 +4772,14 @@ public class KillNode implements Callable<Integer> {
             return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
         }
 
+        /** If the user has chosen the addresses, their cluster probably exists, and only those brokers are down. */
+        String adviceForClosedPorts() {
+            boolean isGiven = hasExplicitAddress() || bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"));
+            return !isGiven && (hasDefaults || LabCluster.isAt(bootstrapServer))
+                    ? " Start a cluster with './jbang cluster up', or specify your own with --bootstrap-server."
+                    : " Check the address, or list the other brokers too, separated by commas.";
+        }
+
         public boolean hasExplicitAddress() {
             return spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
@@ -7012,7 +7022,8 @@ public class KillNode implements Callable<Integer> {
             }
 
             Exit exit = Failures.toExit(problem, connection.clusterName());
-            output.say("%s", exit.getMessage());
+            boolean isClosed = exit.code == UNREACHABLE && exit.getMessage().contains(Endpoint.CLOSED.text());
+            output.say("%s", exit.getMessage() + (isClosed ? connection.adviceForClosedPorts() : ""));
             if (exit.code == UNREACHABLE
                     && exit.getMessage().contains(connection.bootstrapServer)
                     && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))

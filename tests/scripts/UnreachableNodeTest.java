@@ -43,7 +43,8 @@ class UnreachableNodeTest {
         try (var secured = new ReachTest.Planted(ReachTest.Kind.SASL)) {
             brokers.portOfThird = OptionalInt.of(secured.server.getLocalPort());
 
-            String stall = ResilientProducer.StallDiagnosis.explain(brokers.clients(ResilientProducer.Clients::new), List.of("t"), Optional.empty());
+            String stall = ResilientProducer.StallDiagnosis.explain(
+                    brokers.clients(ResilientProducer.Clients::new), List.of("t"), Optional.empty());
             assertTrue(stall.contains("rejected at " + secured.address()) && !stall.contains("no response"), stall);
 
             TestCluster.Run watch = run(WatchIsr::run, "--once", "--json").exits(Cli.OK);

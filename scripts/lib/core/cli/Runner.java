@@ -186,7 +186,8 @@ public final class Runner {
         }
 
         Exit exit = Failures.toExit(problem, connection.clusterName());
-        output.say("%s", exit.getMessage());
+        boolean isClosed = exit.code == UNREACHABLE && exit.getMessage().contains(Endpoint.CLOSED.text());
+        output.say("%s", exit.getMessage() + (isClosed ? connection.adviceForClosedPorts() : ""));
         if (exit.code == UNREACHABLE
                 && exit.getMessage().contains(connection.bootstrapServer)
                 && connection.bootstrapServer.equals(System.getenv("KAFKA_BOOTSTRAP"))

@@ -197,7 +197,7 @@ class ConsumerPerf implements Callable<Integer> {
         boolean printMetrics;
     }
 
-    /** Apache's tool had these options before Kafka 4. As hidden options, they would make abbreviations ambiguous. */
+    /** Kafka 4 removed these options from Apache's tool. Hidden options would make abbreviations ambiguous. */
     private static final Map<String, String> REMOVED_OPTIONS = Map.of(
             "--broker-list", "Use --bootstrap-server instead of --broker-list.",
             "--threads", "Remove --threads. For more consumers, run this command several times with the same --group.",

@@ -113,7 +113,7 @@ class ReleasedHistoryTest {
         }
     }
 
-    /** The table has 6 rows for 88 records, so it would fail if it were judged as a journal. */
+    /** The table has 6 rows for 88 records, so it would fail if it were checked as a journal. */
     @Test
     void aStoredKeyedTableIsStillJudgedByItsKeys() throws Exception {
         Event judged = judge(RELEASE.resolveSibling("2b2f54e/crash-test-keyed"));

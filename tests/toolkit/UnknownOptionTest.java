@@ -51,7 +51,7 @@ class UnknownOptionTest {
         assertRejects("Unknown option: '--unknown'", command, "@" + file);
     }
 
-    /** A comma separates the arguments, and %s stands for the value. */
+    /** A comma separates the arguments, and the value replaces %s. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         health        | --one,%s,--two=%s,--three,%s      | Unknown options: '--one', '--two', '--three' (see

@@ -148,7 +148,9 @@ public class Lab implements Callable<Integer> {
         boolean isLocalChosen = common.isTyped("--data-dir")
                 || (common.isTyped("--runtime") && choice.runtime != KillNode.RuntimeKind.AUTO);
         Optional<NamedCluster> named = NamedCluster.findOtherThanLab(common);
-        if (named.isEmpty() || choice.isExternal()) {
+        if (named.isEmpty()
+                || choice.isExternal()
+                || (isLocalChosen && named.get().isTyped())) {
             return;
         }
 

@@ -2234,7 +2234,9 @@ public class ResilientProducer implements Callable<Integer> {
             for (String pair : pairs) {
                 int equals = pair.indexOf('=');
                 if (equals < 1) {
-                    throw new Exit(USAGE, "The property '" + pair + "' must have the form NAME=VALUE.");
+                    throw new Exit(
+                            USAGE,
+                            "The property '" + InputParser.optionName(pair) + "' must have the form NAME=VALUE.");
                 }
                 properties.put(pair.substring(0, equals), pair.substring(equals + 1));
             }
@@ -2344,40 +2346,27 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Decides which cluster a list of addresses means. Another cluster may have taken a dead node's port. */
+    /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
         /** The view at each address that has responded. Late responses are added too. */
-        final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+        public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
-        /** The addresses lead to several clusters, and nothing shows which one is meant. */
+        /** The addresses lead to several clusters, of which Kafka's clients would use a random one. */
         public static final class Ambiguous extends Exit {
-            public final List<String> addresses;
+            public final transient ClusterChoice choice;
 
-            Ambiguous(Map<String, NodeView> views) {
-                super(REFUSED, describe(views));
-                addresses = List.copyOf(views.keySet());
-            }
-
-            private static String describe(Map<String, NodeView> views) {
-                return views.keySet().stream()
-                        .map(address -> address + " to " + views.get(address).clusterId())
-                        .collect(joining(", ", "The addresses lead to different clusters: ", ". List only one in -b."));
+            Ambiguous(ClusterChoice choice, String clusters) {
+                super(REFUSED, "The addresses lead to different clusters: " + clusters + ". List only one in -b.");
+                this.choice = choice;
             }
         }
 
-        /** Among several clusters, one is meant if it alone advertises all of the addresses, and serves half of them. */
-        boolean isMeant(NodeView view) {
-            List<NodeView> others =
-                    views.values().stream().filter(view::isOtherCluster).toList();
-            return others.isEmpty()
-                    || (advertisesAll(view)
-                            && others.size() * 2 <= views.size()
-                            && others.stream().noneMatch(this::advertisesAll));
-        }
-
-        private boolean advertisesAll(NodeView view) {
-            String advertised = view.nodes().stream().map(Endpoint::address).collect(joining(","));
-            return views.keySet().stream().allMatch(address -> LabCluster.leadsTo(advertised, address));
+        void requireOnly(NodeView view) {
+            if (views.values().stream().anyMatch(view::isOtherCluster)) {
+                var ids = views.keySet().stream()
+                        .map(at -> at + " has the ID " + views.get(at).clusterId());
+                throw new Ambiguous(this, ids.collect(joining(", ")));
+            }
         }
     }
 
@@ -2674,27 +2663,22 @@ public class ResilientProducer implements Callable<Integer> {
             try {
                 return withAdvertisedBroker(clients, bootstrap);
             } catch (Unreachable e) {
-                addresses.remove(bootstrap.node);
-                return withOtherBrokers(clients, addresses, bootstrap.view.nodes())
-                        .orElseThrow(() -> e);
-            }
-        }
-
-        /** Another Kafka may have taken a dead node's port, so the remaining addresses may lead to other brokers. */
-        private static Optional<Contact> withOtherBrokers(
-                Clients clients, List<Node> addresses, List<Node> unreachable) {
-            if (addresses.isEmpty()) {
-                return Optional.empty();
-            }
-            try {
-                Contact bootstrap = first(clients, addresses, EndpointType.BROKER);
-                if (bootstrap.view.nodes().equals(unreachable)) {
-                    bootstrap.close();
-                    return Optional.empty();
+                // A server without a cluster ID may have taken a dead node's port, so other addresses may still work.
+                addresses.removeIf(node -> bootstrap.choice.views.containsKey(Endpoint.address(node))
+                        && bootstrap
+                                .choice
+                                .views
+                                .get(Endpoint.address(node))
+                                .nodes()
+                                .equals(bootstrap.view.nodes()));
+                try {
+                    if (!addresses.isEmpty()) {
+                        return withAdvertisedBroker(clients, first(clients, addresses, EndpointType.BROKER));
+                    }
+                } catch (Unreachable other) {
+                    e.addSuppressed(other);
                 }
-                return Optional.of(withAdvertisedBroker(clients, bootstrap));
-            } catch (Unreachable e) {
-                return Optional.empty();
+                throw e;
             }
         }
 
@@ -2766,9 +2750,10 @@ public class ResilientProducer implements Callable<Integer> {
                     awaitResponses(nodes);
                     Contact chosen = nodes.stream()
                             .map(responders::get)
-                            .filter(contact -> contact != null && choice.isMeant(contact.view))
+                            .filter(Objects::nonNull)
                             .findFirst()
-                            .orElseThrow(() -> new ClusterChoice.Ambiguous(choice.views));
+                            .orElseThrow();
+                    choice.requireOnly(chosen.view);
                     kept.complete(chosen.client);
                     return chosen;
                 } catch (InterruptedException e) {
@@ -2838,10 +2823,10 @@ public class ResilientProducer implements Callable<Integer> {
 
             /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
             private Optional<Contact> reach(NodeClient client) throws InterruptedException {
-                long firstNanos = System.nanoTime();
+                long firstNanos = AwakeClock.nanoTime();
                 Endpoint.Problem problem;
                 for (int attempt = 1; ; attempt++) {
-                    long startNanos = System.nanoTime();
+                    long startNanos = AwakeClock.nanoTime();
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
                         if (!view.isController() || type == EndpointType.CONTROLLER) {
@@ -2884,7 +2869,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private static int millisSince(long startNanos) {
-            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            return (int) TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanoTime() - startNanos);
         }
 
         @Override

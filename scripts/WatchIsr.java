@@ -2853,7 +2853,10 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public void onNodeResponded(int id, NodeView view, long nowMs) {
-            if (followsNewCluster && !view.isController() && view.mayComeFrom(id) && isClusterGone()) {
+            if (followsNewCluster
+                    && view.isController() == cluster.isController()
+                    && view.mayComeFrom(id)
+                    && isClusterGone()) {
                 cluster = view;
             }
             if (!view.mayComeFrom(id) || !isOwn(view)) {
@@ -3502,24 +3505,26 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** Decides which cluster a list of addresses means. Another cluster may have taken a dead node's port. */
+    /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
         /** The view at each address that has responded. Late responses are added too. */
-        final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+        public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
-        /** The addresses lead to several clusters, and nothing shows which one is meant. */
+        /** The addresses lead to several clusters, of which Kafka's clients would use a random one. */
         public static final class Ambiguous extends Exit {
-            public final List<String> addresses;
+            public final transient ClusterChoice choice;
 
-            Ambiguous(Map<String, NodeView> views) {
-                super(REFUSED, describe(views));
-                addresses = List.copyOf(views.keySet());
+            Ambiguous(ClusterChoice choice, String clusters) {
+                super(REFUSED, "The addresses lead to different clusters: " + clusters + ". List only one in -b.");
+                this.choice = choice;
             }
+        }
 
-            private static String describe(Map<String, NodeView> views) {
-                return views.keySet().stream()
-                        .map(address -> address + " to " + views.get(address).clusterId())
-                        .collect(joining(", ", "The addresses lead to different clusters: ", ". List only one in -b."));
+        void requireOnly(NodeView view) {
+            if (views.values().stream().anyMatch(view::isOtherCluster)) {
+                var ids = views.keySet().stream()
+                        .map(at -> at + " has the ID " + views.get(at).clusterId());
+                throw new Ambiguous(this, ids.collect(joining(", ")));
             }
         }
 
@@ -3527,10 +3532,9 @@ public class WatchIsr implements Callable<Integer> {
         boolean isMeant(NodeView view) {
             List<NodeView> others =
                     views.values().stream().filter(view::isOtherCluster).toList();
-            return others.isEmpty()
-                    || (advertisesAll(view)
-                            && others.size() * 2 <= views.size()
-                            && others.stream().noneMatch(this::advertisesAll));
+            return advertisesAll(view)
+                    && others.size() * 2 <= views.size()
+                    && others.stream().noneMatch(this::advertisesAll);
         }
 
         private boolean advertisesAll(NodeView view) {
@@ -3617,8 +3621,18 @@ public class WatchIsr implements Callable<Integer> {
             lineOf(quorumRoute).adopt(contact.client());
         }
 
+        /** An observer checks the cluster ID on each port, so it can tolerate another cluster on some of them. */
         public static ClusterObserver open(Clients clients, Scope scope) {
-            return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+            try {
+                return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+            } catch (ClusterChoice.Ambiguous e) {
+                String meant = e.choice.views.keySet().stream()
+                        .filter(address -> e.choice.isMeant(e.choice.views.get(address)))
+                        .findFirst()
+                        .orElseThrow(() -> e);
+                Contact contact = Contact.withBroker(clients.with(Map.of("bootstrap.servers", meant)));
+                return new ClusterObserver(clients, contact, scope);
+            }
         }
 
         /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
@@ -3676,7 +3690,11 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Judges the results that have arrived, without sending anything. */
         public ClusterState judge() {
-            contact.requireMeant();
+            // A slow bootstrap server may have responded only now.
+            if (!contact.choice().isMeant(contact.view())) {
+                contact.choice().requireOnly(contact.view());
+            }
+
             while (!results.isEmpty()) {
                 results.remove().run();
             }
@@ -4179,27 +4197,22 @@ public class WatchIsr implements Callable<Integer> {
             try {
                 return withAdvertisedBroker(clients, bootstrap);
             } catch (Unreachable e) {
-                addresses.remove(bootstrap.node);
-                return withOtherBrokers(clients, addresses, bootstrap.view.nodes())
-                        .orElseThrow(() -> e);
-            }
-        }
-
-        /** Another Kafka may have taken a dead node's port, so the remaining addresses may lead to other brokers. */
-        private static Optional<Contact> withOtherBrokers(
-                Clients clients, List<Node> addresses, List<Node> unreachable) {
-            if (addresses.isEmpty()) {
-                return Optional.empty();
-            }
-            try {
-                Contact bootstrap = first(clients, addresses, EndpointType.BROKER);
-                if (bootstrap.view.nodes().equals(unreachable)) {
-                    bootstrap.close();
-                    return Optional.empty();
+                // A server without a cluster ID may have taken a dead node's port, so other addresses may still work.
+                addresses.removeIf(node -> bootstrap.choice.views.containsKey(Endpoint.address(node))
+                        && bootstrap
+                                .choice
+                                .views
+                                .get(Endpoint.address(node))
+                                .nodes()
+                                .equals(bootstrap.view.nodes()));
+                try {
+                    if (!addresses.isEmpty()) {
+                        return withAdvertisedBroker(clients, first(clients, addresses, EndpointType.BROKER));
+                    }
+                } catch (Unreachable other) {
+                    e.addSuppressed(other);
                 }
-                return Optional.of(withAdvertisedBroker(clients, bootstrap));
-            } catch (Unreachable e) {
-                return Optional.empty();
+                throw e;
             }
         }
 
@@ -4271,9 +4284,10 @@ public class WatchIsr implements Callable<Integer> {
                     awaitResponses(nodes);
                     Contact chosen = nodes.stream()
                             .map(responders::get)
-                            .filter(contact -> contact != null && choice.isMeant(contact.view))
+                            .filter(Objects::nonNull)
                             .findFirst()
-                            .orElseThrow(() -> new ClusterChoice.Ambiguous(choice.views));
+                            .orElseThrow();
+                    choice.requireOnly(chosen.view);
                     kept.complete(chosen.client);
                     return chosen;
                 } catch (InterruptedException e) {
@@ -4343,10 +4357,10 @@ public class WatchIsr implements Callable<Integer> {
 
             /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
             private Optional<Contact> reach(NodeClient client) throws InterruptedException {
-                long firstNanos = System.nanoTime();
+                long firstNanos = AwakeClock.nanoTime();
                 Endpoint.Problem problem;
                 for (int attempt = 1; ; attempt++) {
-                    long startNanos = System.nanoTime();
+                    long startNanos = AwakeClock.nanoTime();
                     try {
                         NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
                         if (!view.isController() || type == EndpointType.CONTROLLER) {
@@ -4383,20 +4397,13 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
-        /** Repeats the comparison of the clusters, because a slow bootstrap server may have responded since. */
-        void requireMeant() {
-            if (!choice.isMeant(view)) {
-                throw new ClusterChoice.Ambiguous(choice.views);
-            }
-        }
-
         /** Extends a timeout that suits a local cluster by the time that a new connection to this one may take. */
         public int extend(int localTimeoutMs) {
             return localTimeoutMs + 2 * handshakeMs;
         }
 
         private static int millisSince(long startNanos) {
-            return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            return (int) TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanoTime() - startNanos);
         }
 
         @Override

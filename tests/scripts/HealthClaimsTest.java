@@ -127,7 +127,7 @@ class HealthClaimsTest {
         advertise(follower, Port.CONTROLLER, nodes.address(follower, Port.CONTROLLER));
         awaitEndpoint(follower, nodes.address(follower, Port.CONTROLLER));
         cluster.requireNoProblem();
-        assertTrue(trial.killIfApproved(leader));
+        assertTrue(trial.killIfApproved(leader()));
     }
 
     @ParameterizedTest

@@ -55,7 +55,7 @@ class OneClusterTest {
         for (TestCluster.Run run : List.of(
                 TestCluster.run(WatchIsr::run, "-b", otherFirst, "--until=in-sync"),
                 TestCluster.run(KillNode::run, "-b", otherFirst, "1", "--force", "--kill-command=touch " + killed))) {
-            assertTrue(run.exits(Cli.REFUSED).err().contains(own.address() + " to own"), run.toString());
+            assertTrue(run.exits(Cli.REFUSED).err().contains(own.address() + " has the ID own"), run.toString());
         }
         assertFalse(Files.exists(killed));
     }
@@ -68,6 +68,10 @@ class OneClusterTest {
         TestCluster.Run run = TestCluster.run(WatchIsr::run, "-b", otherFirst, "--once", "--until=in-sync");
 
         assertTrue(run.exits(Cli.MISSED).out().contains("epoch 42"), run.toString());
+
+        // Kafka's producer would bootstrap from a random address.
+        TestCluster.run(ResilientProducer::run, "-b", otherFirst, "--topic=t", "--count=1")
+                .exits(Cli.REFUSED);
     }
 
     @Test

@@ -20,6 +20,7 @@ import scripts.lib.core.cli.Invocation;
 import support.Ports;
 import support.ProcessGroup;
 import support.Repository;
+import support.SoundCluster;
 import support.TestCluster;
 import support.TestEngine;
 
@@ -62,6 +63,8 @@ class OwnComposeFileTest {
             TestCluster.await(
                     "the brokers",
                     () -> Stream.of(29192, 29292, 29392).allMatch(port -> Ports.answers("localhost", port, 1_000)));
+
+            new SoundCluster(Cli.Common.LAB_NODES).requireNoProblem();
 
             checkTheSection();
             checkAStoppedCluster();

@@ -22,7 +22,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringSerializer;
-import scripts.Health;
 import scripts.lib.core.cli.Cli;
 
 /**
@@ -54,7 +53,7 @@ public final class RestartTrial {
     /** If health approves the restart, this kills the node, tests the cluster without it, and starts it again. */
     public boolean killIfApproved(int node) throws Exception {
         String bootstrap = cluster.addresses(PlainCluster.Port.CLIENT, nodes);
-        TestCluster.Run answer = TestCluster.run(Health::run, "-b", bootstrap, "--restart=" + node);
+        TestCluster.Run answer = new SoundCluster(bootstrap).askForRestart(node);
         if (answer.code() == Cli.OK) {
             killAndTest(node, answer);
         }

@@ -72,10 +72,21 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
         }
     }
 
+    /** Asks whether a node can restart, and asks again if the only obstacle is a node that has briefly fallen behind. */
+    public TestCluster.Run askForRestart(int node) throws Exception {
+        TestCluster.Run run;
+        int attempt = 0;
+        do {
+            run = health("--json", "--restart=" + node);
+        } while (run.code() != Cli.OK && mayPass(run) && ++attempt < ATTEMPTS);
+        return run;
+    }
+
     private static boolean mayPass(TestCluster.Run run) throws Exception {
-        return !run.out().isEmpty()
-                && ((List<?>) run.event("health").get("nodeFaults"))
-                        .stream().allMatch(fault -> PASSING_FAULTS.contains(((Map<?, ?>) fault).get("fault")));
+        List<?> faults =
+                run.out().isEmpty() ? List.of() : (List<?>) run.event("health").get("nodeFaults");
+        return !faults.isEmpty()
+                && faults.stream().allMatch(fault -> PASSING_FAULTS.contains(((Map<?, ?>) fault).get("fault")));
     }
 
     private static boolean isSettled(Admin admin) throws Exception {

@@ -19,6 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import scripts.lib.core.cli.Clients;
+import scripts.lib.core.cli.ClusterChoice;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.kafka.NodeView;
@@ -61,6 +62,14 @@ final class AddressSurvey {
         } finally {
             respondents.forEach(Respondent::close);
         }
+    }
+
+    /** Returns one problem for each cluster, if the IDs at the bootstrap addresses already differ. */
+    static List<NodeProblem> explain(ClusterChoice choice) {
+        List<AddressView> views = choice.views.entrySet().stream()
+                .map(each -> new AddressView(each.getKey(), each.getValue(), Optional.empty(), Optional.empty()))
+                .toList();
+        return toProblems(AddressView.distinctClusters(views));
     }
 
     private List<AddressView> findClusters(List<Respondent> respondents)

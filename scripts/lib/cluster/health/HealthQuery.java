@@ -18,7 +18,6 @@ import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.ClusterChoice;
 import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.cli.ConnectedAdmin;
@@ -55,18 +54,16 @@ public final class HealthQuery {
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
     public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
         try {
-            return runFrom(common.clients(), common, nodeToRestart, dataDir);
+            return observe(common, nodeToRestart, dataDir);
         } catch (ClusterChoice.Ambiguous e) {
-            // The survey of the addresses reports the other clusters.
-            Clients one = common.clients().with(Map.of("bootstrap.servers", e.addresses.get(0)));
-            return runFrom(one, common, nodeToRestart, dataDir);
+            return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e.choice));
         }
     }
 
-    private static ClusterHealth runFrom(
-            Clients bootstrap, Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
+    private static ClusterHealth observe(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir)
+            throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
-        try (ClusterObserver observer = ClusterObserver.open(bootstrap, ClusterObserver.Scope.QUORUM)) {
+        try (ClusterObserver observer = ClusterObserver.open(common.clients(), ClusterObserver.Scope.QUORUM)) {
             // The first broker may be isolated. The quorum is then late, and the observer finds a current one.
             Node source = observer.await(ClusterState::isConclusive, SOURCE_SEARCH_LIMIT).usableBrokers().stream()
                     .findFirst()

@@ -76,8 +76,8 @@ public record NodeProblem(Kind kind, int node, String location, String advice) {
                 "wait for node %d to catch up"),
         UNREACHABLE_VOTER(
                 "voter",
-                "advertises a controller port that refuses connections",
-                "advertise controller ports that refuse connections",
+                "advertises a controller address that can't be reached",
+                "advertise controller addresses that can't be reached",
                 VOTER_ADDRESS_ADVICE),
         SHARED_VOTER_ADDRESS(
                 "voter",

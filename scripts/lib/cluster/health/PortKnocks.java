@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,18 +28,23 @@ final class PortKnocks {
             knocks.computeIfAbsent(
                     endpoint,
                     node -> new Knock(
-                            CompletableFuture.supplyAsync(() -> Endpoint.knock(node), Daemons.NEW_THREAD),
+                            CompletableFuture.supplyAsync(() -> knock(node), Daemons.NEW_THREAD),
                             AwakeClock.nanoTime() + PATIENCE.toNanos()));
         }
         return this;
     }
 
-    /** Waits for the result of an attempt that has been started. */
+    /** Waits for the result of an attempt that has been started. It is UNKNOWN if the host's name doesn't exist. */
     PortState stateOf(Node endpoint) {
         Knock knock = knocks.get(endpoint);
         long remainingNanos = knock.deadlineNanos - AwakeClock.nanoTime();
         return knock.result
                 .completeOnTimeout(PortState.NO_ROUTE, remainingNanos, TimeUnit.NANOSECONDS)
                 .join();
+    }
+
+    private static PortState knock(Node endpoint) {
+        boolean isNameUnknown = new InetSocketAddress(endpoint.host(), endpoint.port()).isUnresolved();
+        return isNameUnknown ? PortState.UNKNOWN : Endpoint.knock(endpoint);
     }
 }

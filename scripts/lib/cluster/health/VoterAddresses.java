@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.LabCluster;
 import scripts.lib.core.kafka.PortState;
 
 /**
@@ -17,7 +20,7 @@ import scripts.lib.core.kafka.PortState;
  */
 record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
 
-    /** A refusal counts only if the leader's port shows that no firewall stands in front of the controllers. */
+    /** A refusal or an unknown name counts only if the leader's port shows that the controllers are within reach. */
     List<NodeProblem> problems() {
         List<NodeProblem> problems = new ArrayList<>();
         for (int voter : quorum.liveVoters()) {
@@ -47,19 +50,21 @@ record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
 
     private Optional<NodeProblem> diagnoseFollower(int voter) {
         for (Node endpoint : endpointsOf(voter)) {
-            if (ports.get(endpoint) == PortState.CLOSED && accepts(quorum.controller())) {
+            boolean isWrong = ports.get(endpoint) == PortState.CLOSED || ports.get(endpoint) == PortState.UNKNOWN;
+            if (isWrong && accepts(quorum.controller())) {
                 return Optional.of(new NodeProblem(Kind.UNREACHABLE_VOTER, voter, Endpoint.address(endpoint)));
-            } else if (isShared(endpoint)) {
+            } else if (!votersAt(endpoint).equals(Set.of(voter))) {
                 return Optional.of(new NodeProblem(Kind.SHARED_VOTER_ADDRESS, voter, Endpoint.address(endpoint)));
             }
         }
         return Optional.empty();
     }
 
-    private boolean isShared(Node endpoint) {
+    private Set<Integer> votersAt(Node endpoint) {
         return ports.keySet().stream()
-                .filter(other -> other.id() != endpoint.id())
-                .anyMatch(other -> Endpoint.address(other).equalsIgnoreCase(Endpoint.address(endpoint)));
+                .filter(other -> LabCluster.leadsTo(Endpoint.address(other), Endpoint.address(endpoint)))
+                .map(Node::id)
+                .collect(Collectors.toSet());
     }
 
     private boolean accepts(int voter) {
@@ -67,9 +72,14 @@ record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
         return !endpoints.isEmpty() && endpoints.stream().allMatch(endpoint -> ports.get(endpoint) == PortState.OPEN);
     }
 
+    /** The voters use only one listener. A further one that they all share, as on localhost, is for other purposes. */
     private List<Node> endpointsOf(int voter) {
-        return ports.keySet().stream()
+        List<Node> all = ports.keySet().stream()
                 .filter(endpoint -> endpoint.id() == voter)
                 .toList();
+        List<Node> own = all.stream()
+                .filter(endpoint -> !votersAt(endpoint).containsAll(quorum.voters()))
+                .toList();
+        return own.isEmpty() ? all : own;
     }
 }

@@ -83,7 +83,7 @@ final class LeaderLink {
     private final Owner owner;
     private final KafkaClient client;
     /** The client tells connections apart by the node's id, but a node has up to three. */
-    private final Node connection;
+    final Node connection;
 
     private ClientResponse answer;
     private boolean answered;

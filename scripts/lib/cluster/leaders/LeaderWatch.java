@@ -222,6 +222,9 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     public void answered(LeaderLink link, AbstractResponse response) {
         int id = link.node.id();
         if (response instanceof MetadataResponse metadata) {
+            if (isClusterGone()) {
+                clusterId = metadata.clusterId();
+            }
             if (clusterId == null || metadata.clusterId() == null || clusterId.equals(metadata.clusterId())) {
                 takenPorts.remove(id);
                 see(id, metadata);
@@ -231,6 +234,15 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         } else if (!takenPorts.contains(id)) {
             see(link, ((DescribeQuorumResponse) response).data());
         }
+    }
+
+    /** A new cluster on the same ports then takes the place of the old one. */
+    private boolean isClusterGone() {
+        return !takenPorts.isEmpty()
+                && links.stream()
+                        .filter(link -> link.kind == LeaderLink.Kind.BROKER)
+                        .allMatch(link ->
+                                takenPorts.contains(link.node.id()) || client.connectionFailed(link.connection));
     }
 
     @Override

@@ -289,7 +289,7 @@ public class Probe {
         return metadata.topic(name).partitions().stream()
                 .filter(partition -> partition.leader() != null)
                 .filter(partition ->
-                        !metadata.silent.contains(partition.leader().id()))
+                        !metadata.unusable.contains(partition.leader().id()))
                 .map(TopicPartitionInfo::partition)
                 .reduce((earlier, later) -> later)
                 .map(partition -> new TopicPartition(name, partition))

@@ -11,6 +11,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
@@ -27,6 +28,10 @@ final class ProbeMetadata {
     private final Clients clients;
     private final RoundTrip roundTrip;
     final Set<Integer> silent = new ConcurrentSkipListSet<>();
+
+    /** The silent brokers, and those that reject this client. */
+    final Set<Integer> unusable = new ConcurrentSkipListSet<>();
+
     private volatile List<Integer> brokers = List.of();
     private volatile Set<String> names = Set.of();
     private volatile Map<String, TopicDescription> topics = new ConcurrentSkipListMap<>();
@@ -46,6 +51,9 @@ final class ProbeMetadata {
         NodeClient.checkAll(clients, nodes, patience).forEach((node, port) -> {
             if (port.hasFailed()) {
                 silent.add(node.id());
+            }
+            if (port != PortState.RESPONDS) {
+                unusable.add(node.id());
             }
         });
         return new ProbeDetail.Brokers(brokers, List.copyOf(silent));

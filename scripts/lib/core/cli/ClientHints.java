@@ -30,7 +30,8 @@ public final class ClientHints {
         for (String pair : pairs) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw new Exit(USAGE, "The property '" + pair + "' must have the form NAME=VALUE.");
+                throw new Exit(
+                        USAGE, "The property '" + InputParser.optionName(pair) + "' must have the form NAME=VALUE.");
             }
             properties.put(pair.substring(0, equals), pair.substring(equals + 1));
         }

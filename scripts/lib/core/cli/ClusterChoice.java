@@ -7,24 +7,26 @@ import java.util.*;
 import java.util.concurrent.*;
 import scripts.lib.core.kafka.NodeView;
 
-/** Decides which cluster a list of addresses means. Another cluster may have taken a dead node's port. */
+/** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
 public final class ClusterChoice {
     /** The view at each address that has responded. Late responses are added too. */
-    final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+    public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
-    /** The addresses lead to several clusters, and nothing shows which one is meant. */
+    /** The addresses lead to several clusters, of which Kafka's clients would use a random one. */
     public static final class Ambiguous extends Exit {
-        public final List<String> addresses;
+        public final transient ClusterChoice choice;
 
-        Ambiguous(Map<String, NodeView> views) {
-            super(REFUSED, describe(views));
-            addresses = List.copyOf(views.keySet());
+        Ambiguous(ClusterChoice choice, String clusters) {
+            super(REFUSED, "The addresses lead to different clusters: " + clusters + ". List only one in -b.");
+            this.choice = choice;
         }
+    }
 
-        private static String describe(Map<String, NodeView> views) {
-            return views.keySet().stream()
-                    .map(address -> address + " to " + views.get(address).clusterId())
-                    .collect(joining(", ", "The addresses lead to different clusters: ", ". List only one in -b."));
+    void requireOnly(NodeView view) {
+        if (views.values().stream().anyMatch(view::isOtherCluster)) {
+            var ids = views.keySet().stream()
+                    .map(at -> at + " has the ID " + views.get(at).clusterId());
+            throw new Ambiguous(this, ids.collect(joining(", ")));
         }
     }
 
@@ -32,10 +34,9 @@ public final class ClusterChoice {
     boolean isMeant(NodeView view) {
         List<NodeView> others =
                 views.values().stream().filter(view::isOtherCluster).toList();
-        return others.isEmpty()
-                || (advertisesAll(view)
-                        && others.size() * 2 <= views.size()
-                        && others.stream().noneMatch(this::advertisesAll));
+        return advertisesAll(view)
+                && others.size() * 2 <= views.size()
+                && others.stream().noneMatch(this::advertisesAll);
     }
 
     private boolean advertisesAll(NodeView view) {

@@ -99,8 +99,18 @@ public final class ClusterObserver implements AutoCloseable {
         lineOf(quorumRoute).adopt(contact.client());
     }
 
+    /** An observer checks the cluster ID on each port, so it can tolerate another cluster on some of them. */
     public static ClusterObserver open(Clients clients, Scope scope) {
-        return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+        try {
+            return new ClusterObserver(clients, Contact.withBroker(clients), scope);
+        } catch (ClusterChoice.Ambiguous e) {
+            String meant = e.choice.views.keySet().stream()
+                    .filter(address -> e.choice.isMeant(e.choice.views.get(address)))
+                    .findFirst()
+                    .orElseThrow(() -> e);
+            Contact contact = Contact.withBroker(clients.with(Map.of("bootstrap.servers", meant)));
+            return new ClusterObserver(clients, contact, scope);
+        }
     }
 
     /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
@@ -187,7 +197,11 @@ public final class ClusterObserver implements AutoCloseable {
 
     /** Judges the results that have arrived, without sending anything. */
     public ClusterState judge() {
-        contact.requireMeant();
+        // A slow bootstrap server may have responded only now.
+        if (!contact.choice().isMeant(contact.view())) {
+            contact.choice().requireOnly(contact.view());
+        }
+
         while (!results.isEmpty()) {
             results.remove().run();
         }

@@ -30,10 +30,7 @@ public record ConnectedAdmin(Admin admin, Contact contact) implements AutoClosea
         return open(clients, contact -> {
             List<Node> known = new ArrayList<>(Endpoint.parse(clients.addresses()));
             var ports = NodeClient.checkAll(clients, known, contact.extend(PROBE_TIMEOUT_MS));
-            known.removeIf(node -> ports.get(node) != PortState.RESPONDS
-                    || contact.view()
-                            .isOtherCluster(
-                                    contact.choice().views.getOrDefault(Endpoint.address(node), contact.view())));
+            known.removeIf(node -> ports.get(node) != PortState.RESPONDS);
             known.add(contact.node());
             String addresses = String.join(
                     ",", known.stream().map(Endpoint::address).distinct().toList());

@@ -63,25 +63,22 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
         try {
             return withAdvertisedBroker(clients, bootstrap);
         } catch (Unreachable e) {
-            addresses.remove(bootstrap.node);
-            return withOtherBrokers(clients, addresses, bootstrap.view.nodes()).orElseThrow(() -> e);
-        }
-    }
-
-    /** Another Kafka may have taken a dead node's port, so the remaining addresses may lead to other brokers. */
-    private static Optional<Contact> withOtherBrokers(Clients clients, List<Node> addresses, List<Node> unreachable) {
-        if (addresses.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            Contact bootstrap = first(clients, addresses, EndpointType.BROKER);
-            if (bootstrap.view.nodes().equals(unreachable)) {
-                bootstrap.close();
-                return Optional.empty();
+            // A server without a cluster ID may have taken a dead node's port, so other addresses may still work.
+            addresses.removeIf(node -> bootstrap.choice.views.containsKey(Endpoint.address(node))
+                    && bootstrap
+                            .choice
+                            .views
+                            .get(Endpoint.address(node))
+                            .nodes()
+                            .equals(bootstrap.view.nodes()));
+            try {
+                if (!addresses.isEmpty()) {
+                    return withAdvertisedBroker(clients, first(clients, addresses, EndpointType.BROKER));
+                }
+            } catch (Unreachable other) {
+                e.addSuppressed(other);
             }
-            return Optional.of(withAdvertisedBroker(clients, bootstrap));
-        } catch (Unreachable e) {
-            return Optional.empty();
+            throw e;
         }
     }
 
@@ -153,9 +150,10 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 awaitResponses(nodes);
                 Contact chosen = nodes.stream()
                         .map(responders::get)
-                        .filter(contact -> contact != null && choice.isMeant(contact.view))
+                        .filter(Objects::nonNull)
                         .findFirst()
-                        .orElseThrow(() -> new ClusterChoice.Ambiguous(choice.views));
+                        .orElseThrow();
+                choice.requireOnly(chosen.view);
                 kept.complete(chosen.client);
                 return chosen;
             } catch (InterruptedException e) {
@@ -222,10 +220,10 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
 
         /** A proxy closes each connection while its broker is starting, so that is retried until the timeout. */
         private Optional<Contact> reach(NodeClient client) throws InterruptedException {
-            long firstNanos = System.nanoTime();
+            long firstNanos = AwakeClock.nanoTime();
             Endpoint.Problem problem;
             for (int attempt = 1; ; attempt++) {
-                long startNanos = System.nanoTime();
+                long startNanos = AwakeClock.nanoTime();
                 try {
                     NodeView view = client.describe(clients.timeoutMs() - millisSince(firstNanos));
                     if (!view.isController() || type == EndpointType.CONTROLLER) {
@@ -262,20 +260,13 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
         }
     }
 
-    /** Repeats the comparison of the clusters, because a slow bootstrap server may have responded since. */
-    void requireMeant() {
-        if (!choice.isMeant(view)) {
-            throw new ClusterChoice.Ambiguous(choice.views);
-        }
-    }
-
     /** Extends a timeout that suits a local cluster by the time that a new connection to this one may take. */
     public int extend(int localTimeoutMs) {
         return localTimeoutMs + 2 * handshakeMs;
     }
 
     private static int millisSince(long startNanos) {
-        return (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return (int) TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanoTime() - startNanos);
     }
 
     @Override

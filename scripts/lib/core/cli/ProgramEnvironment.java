@@ -27,6 +27,11 @@ public final class ProgramEnvironment {
     public static ProcessBuilder forCluster(List<String> command, Cli.Common connection) {
         String file = System.getenv().getOrDefault(CLIENT_FILE_VARIABLE, "");
         boolean keepsFile = !file.isEmpty() && belongsTo(connection.options, Path.of(file));
+        Path used = connection.options.commandConfig;
+        if (!keepsFile && !file.isEmpty() && used != null && isSameFile(used, Path.of(file))) {
+            connection.sayOnce("Warning: your program doesn't get " + CLIENT_FILE_VARIABLE
+                    + ", because that file names other addresses than this run uses.");
+        }
         return keepsFile ? new ProcessBuilder(command) : withoutClientFile(command);
     }
 

@@ -103,7 +103,10 @@ public final class Observations {
     }
 
     public void onNodeResponded(int id, NodeView view, long nowMs) {
-        if (followsNewCluster && !view.isController() && view.mayComeFrom(id) && isClusterGone()) {
+        if (followsNewCluster
+                && view.isController() == cluster.isController()
+                && view.mayComeFrom(id)
+                && isClusterGone()) {
             cluster = view;
         }
         if (!view.mayComeFrom(id) || !isOwn(view)) {

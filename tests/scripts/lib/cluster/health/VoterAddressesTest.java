@@ -25,6 +25,8 @@ class VoterAddressesTest {
         "a follower is out of reach, OPEN NO_ROUTE OPEN,           '',  true,  true",
         "the leader is out of reach, NO_ROUTE CLOSED OPEN,         '',  true,  true",
         "a follower refuses,         OPEN OPEN CLOSED,             3,   false, false",
+        "a name is misspelled,       OPEN OPEN UNKNOWN,            3,   false, false",
+        "the names are internal,     UNKNOWN UNKNOWN UNKNOWN,      '',  true,  true",
         "one of five refuses,        OPEN OPEN OPEN OPEN CLOSED,   5,   false, true",
         "two of five refuse,         OPEN OPEN OPEN CLOSED CLOSED, 4 5, false, false",
         "a single voter,             CLOSED,                       '',  false, false"
@@ -50,7 +52,7 @@ class VoterAddressesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a A c, 2", "a b b, 2 3", "a b c, ''"})
+    @CsvSource({"a A c, 2", "a b b, 2 3", "localhost b 127.0.0.1, 3", "a b c, ''"})
     void aSharedAddressIsWrongEvenBehindAFirewall(String hosts, String faulty) {
         Map<Node, PortState> ports = new LinkedHashMap<>();
         for (String host : hosts.split(" ")) {
@@ -62,6 +64,19 @@ class VoterAddressesTest {
 
         assertEquals(faulty, nodesOf(addresses));
         assertEquals(faulty.isEmpty(), canRestart(addresses, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPEN, ''", "CLOSED, 3"})
+    void aSecondListenerOnLocalhostIsIgnored(PortState third, String faulty) {
+        List<Integer> voters = List.of(1, 2, 3);
+        Map<Node, PortState> ports = new LinkedHashMap<>();
+        for (int id : voters) {
+            ports.put(new Node(id, "localhost", 9094), PortState.CLOSED);
+            ports.put(new Node(id, "host" + id, 9093), id == 3 ? third : PortState.OPEN);
+        }
+
+        assertEquals(faulty, nodesOf(new VoterAddresses(new QuorumHealth(1, voters, voters, List.of(), ""), ports)));
     }
 
     private static String nodesOf(VoterAddresses addresses) {

@@ -9,14 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.kafka.NodeView;
 
-/** Checks which cluster a list of addresses means. */
+/** Checks which of several clusters a list of addresses means. */
 class ClusterChoiceTest {
     /** Each response is a letter for the cluster's ID, followed by the one-digit ports that it advertises. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "one cluster,                          a123 a123 a123, a",
-        "a load balancer,                      a78 a78,        a",
-        "a server without an ID,               a1 -2,          a",
         "two clusters,                         a1 b2,          ''",
         "a majority alone isn't enough,        a1 b23 b23,     ''",
         "a dead node's port is taken,          b1 a123 a123,   a",
@@ -31,7 +28,7 @@ class ClusterChoiceTest {
                     .chars()
                     .mapToObj(digit -> new Node(digit - '0', "localhost", digit - '0'))
                     .toList();
-            String id = response.substring(0, 1).replace("-", "");
+            String id = response.substring(0, 1);
             choice.views.put("127.0.0.1:" + (choice.views.size() + 1), new NodeView(id, 0, brokers, false, true, true));
         }
 

@@ -5,6 +5,8 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS com.github.docker-java:docker-java-core:3.7.1
 //DEPS com.github.docker-java:docker-java-transport-zerodep:3.7.1
+// Without the annotations that docker-java was compiled with, javac prints warnings.
+//DEPS org.immutables:value-annotations:2.10.1
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DESCRIPTION Kills, stops, pauses or disconnects a node
 

@@ -435,7 +435,7 @@ public class KillNode implements Callable<Integer> {
             List<Target> nodes = select(known, fault.targets);
             for (Target node : nodes) {
                 runtime.requireControl(node);
-                runtime.requireReversible(node, fault.mode);
+                runtime.requireReversible(node, fault);
                 if (node.state == State.DOWN || node.state == fault.mode.lastingState) {
                     String advice = "To restore it, run './jbang start-node " + node.id + "'.";
                     throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
@@ -576,7 +576,7 @@ public class KillNode implements Callable<Integer> {
         default void requireControl(Target node) {}
 
         /** Refuses a fault that couldn't be undone. */
-        default void requireReversible(Target node, Mode mode) {}
+        default void requireReversible(Target node, Fault fault) {}
 
         /** Replaces a name that only this runtime knows with the node's ID. */
         default String translate(String word) {
@@ -847,15 +847,15 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void requireReversible(Target node, Mode mode) {
+        public void requireReversible(Target node, Fault fault) {
             JsonNode settings = inspect(node).path("HostConfig");
             boolean isPortChosen = containerOf(node).publishes(node.toNode())
                     && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port);
             boolean isRemovedAtExit = settings.path("AutoRemove").asBoolean();
-            if (mode != Mode.PAUSE && (isRemovedAtExit || isPortChosen)) {
+            if (fault.mode != Mode.PAUSE && (isRemovedAtExit || (isPortChosen && !fault.isForced))) {
                 String problem = isRemovedAtExit
                         ? " was started with --rm, so Docker would delete it."
-                        : " has a port that Docker chose, so it could restart with another one.";
+                        : " has a port that Docker chose and may change, so this fault needs --force.";
                 throw new Exit(REFUSED, "The container " + node.name + problem + " Use --mode pause.");
             }
         }

@@ -195,17 +195,18 @@ class ContainerCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0", "1024-65535"})
-    void aContainerWhosePortDockerChoseCanOnlyBePaused(String wantedPort) throws Exception {
+    void aContainerWhosePortDockerChoseIsKilledOnlyWithForce(String wantedPort) throws Exception {
         ObjectNode node = addNode(Owner.USER);
         node.withObject("/NetworkSettings")
                 .set("Ports", node.withObject("/HostConfig").remove("PortBindings"));
         change(node, "{'HostConfig': {'PortBindings': {'9092/tcp': [{'HostPort': '" + wantedPort + "'}]}}}");
 
-        assertMentions("Docker chose", killNode("3").exits(Cli.REFUSED));
-        killNode("3", "--mode=stop").exits(Cli.REFUSED);
-        killNode("3", "--mode=pause").exits(0);
+        assertMentions("Docker chose", run(KillNode::run, "3").exits(Cli.REFUSED));
+        assertMentions("Docker chose", run(KillNode::run, "3", "--mode=stop").exits(Cli.REFUSED));
+        run(KillNode::run, "3", "--mode=pause", "--dry-run").exits(0);
+        killNode("3").exits(0);
 
-        assertEquals(List.of("POST /containers/kafka03/pause"), engine.changes);
+        assertEquals(List.of("POST /containers/kafka03/kill"), engine.changes);
     }
 
     @Test

@@ -76,6 +76,7 @@ class UnknownOptionTest {
         crash-test    | --one,@%s,--,app                  | Unknown option: '--one' (see
         consumer-perf | --broker-list,%s                  | Use --bootstrap-server instead of --broker-list.
         consumer-perf | --topic,t,--threads=%s            | Remove --threads
+        perf          | --topic,t,--num-records,1,--record-size,1,--throughput,1,--command-property,a=b,-p%s | '-p' must
         health        | stray                             | Unmatched argument at index 0: 'stray'
         health        | --timeout,soon                    | 'soon' is not a duration
         """)

@@ -2814,7 +2814,7 @@ public class WatchIsr implements Callable<Integer> {
         long quorumResponseTimeMs;
         long quorumUnansweredSinceMs = NOT_WAITING;
 
-        /** Whether a new cluster on the same ports takes the place of one that is gone. A wait belongs to one cluster. */
+        /** Whether a new cluster on the same ports may replace a stopped cluster. A wait never allows that. */
         public boolean followsNewCluster;
 
         private NodeView cluster;
@@ -3374,7 +3374,7 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** A clock that stands still while this process is suspended, so that such a pause isn't a node's silence. */
+    /** A clock that doesn't advance while this process is suspended, so that such a pause isn't a node's silence. */
     public static final class AwakeClock {
         private static final long TICK_NANOS = 100_000_000;
         private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
@@ -4148,7 +4148,7 @@ public class WatchIsr implements Callable<Integer> {
 
     /**
      * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
-     * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried beside it.
+     * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried in parallel.
      *
      * @param handshakeMs how long the node took to connect, authenticate and respond
      * @param choice the responses of the bootstrap servers
@@ -4157,7 +4157,7 @@ public class WatchIsr implements Callable<Integer> {
             implements AutoCloseable {
         private static final int NEXT_BROKER_AFTER_MS = 800;
 
-        /** After the first response, the other bootstrap servers get this long, or half of its time if that is more. */
+        /** After the first response, the other bootstrap servers get at least this long, and more on a slow network. */
         private static final int COMPARISON_MS = 400;
 
         private static final int RETRY_INTERVAL_MS = 500;

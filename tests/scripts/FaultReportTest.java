@@ -73,7 +73,7 @@ class FaultReportTest {
         }
 
         @Override
-        public void requireReversible(Target target, Mode mode) {
+        public void requireReversible(Target target, KillNode.Fault fault) {
             check("reversal");
         }
 

@@ -96,6 +96,9 @@ class MisconfiguredClusterTest {
         assertSays(run(Health::run, "--restart=2"), Cli.REFUSED, "The quorum would be lost");
         run(Health::run, "--restart=3").exits(Cli.OK);
 
+        brokers.controllerPorts.put(3, brokers.port());
+        run(Health::run, "--restart=2").exits(Cli.REFUSED);
+
         brokers.controllerPorts.put(2, 2);
         assertSays(run(Health::run, "--restart=2"), Cli.OK, "voters 2, 3 can't be reached", "assumes");
     }

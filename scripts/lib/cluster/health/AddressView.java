@@ -48,7 +48,7 @@ record AddressView(String address, NodeView view, Optional<QuorumSample> first, 
                 || BY_AGE.compare(theirs, first.orElseThrow()) < 0;
     }
 
-    /** A broker before version 3.9 reports no endpoints, even if its controller has them. */
+    /** A broker before version 3.9 reports no endpoints, even if its controller knows them. */
     private static boolean haveOtherEndpoints(QuorumSample own, QuorumSample theirs) {
         return !own.endpoints().isEmpty()
                 && !theirs.endpoints().isEmpty()

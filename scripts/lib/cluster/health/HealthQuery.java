@@ -22,6 +22,7 @@ import scripts.lib.core.cli.ClusterChoice;
 import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.LabCluster;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.NodeView;
@@ -120,6 +121,7 @@ public final class HealthQuery {
         boolean areAllTopicsKnown =
                 unchecked.isEmpty() && partitions.unchecked().isEmpty();
         Map<Node, PortState> controllerPorts = quorumQuery.controllerPorts(quorum.liveVoters());
+        controllerPorts.replaceAll((endpoint, port) -> leadsToBroker(endpoint, brokers) ? PortState.CLOSED : port);
         NodeDiagnosis nodes = new NodeDiagnosis(new Evidence(
                 quorum,
                 quorumQuery::progressOf,
@@ -159,6 +161,13 @@ public final class HealthQuery {
                 LocalLinks.read(dataDir, brokerQuery.clusterId()),
                 unclean,
                 notes);
+    }
+
+    /** A broker's listener accepts the connection, but not a request for a vote. */
+    private static boolean leadsToBroker(Node endpoint, List<BrokerStatus> brokers) {
+        return brokers.stream()
+                .anyMatch(broker ->
+                        broker.responds() && LabCluster.leadsTo(broker.address(), Endpoint.address(endpoint)));
     }
 
     private static Map<Integer, ControllerPort> byVoter(Map<Node, PortState> controllerPorts) {

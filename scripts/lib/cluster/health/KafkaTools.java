@@ -6,7 +6,7 @@ import scripts.lib.core.cli.Invocation;
 
 /**
  * Writes the commands of Apache Kafka's tools that the advice contains, so that they run as printed. Kafka 4.2 renamed
- * some options for the client's settings. The older names are used here, because every version accepts those.
+ * some options for the client's settings. The older names are used here, because every version accepts them.
  */
 record KafkaTools(String addresses, Optional<Path> clientFile) {
 

@@ -13,7 +13,7 @@ import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.kafka.PortState;
 
-/** Tries ports in parallel and in the background. It sends nothing, so a controller logs no failed login. */
+/** Tries ports in parallel and in the background. It doesn't send a request, so no login can fail. */
 final class PortKnocks {
     /** A firewall often drops the attempt, and that must not delay the result noticeably. */
     private static final Duration PATIENCE = Duration.ofMillis(800);

@@ -13,7 +13,7 @@ import scripts.lib.core.cli.LabCluster;
 import scripts.lib.core.kafka.PortState;
 
 /**
- * Judges whether the running voters could elect a new leader. A follower needs only the leader's address, so its own
+ * Checks whether the running voters could elect a new leader. A follower needs only the leader's address, so its own
  * can be wrong for months. Without it, the follower can neither be asked for its vote nor be followed.
  *
  * @param ports how each of the voters' controller endpoints reacted to a connection
@@ -31,7 +31,7 @@ record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
         return problems;
     }
 
-    /** States what is assumed about the voters whose ports prove nothing. */
+    /** States the assumption about the voters whose ports couldn't be checked. */
     Optional<String> assumption() {
         List<Integer> diagnosed = problems().stream().map(NodeProblem::node).toList();
         List<Integer> unproven = quorum.liveVoters().stream()
@@ -72,7 +72,7 @@ record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
         return !endpoints.isEmpty() && endpoints.stream().allMatch(endpoint -> ports.get(endpoint) == PortState.OPEN);
     }
 
-    /** The voters use only one listener. A further one that they all share, as on localhost, is for other purposes. */
+    /** The voters use only one listener. A second listener with a common address, such as localhost, is ignored. */
     private List<Node> endpointsOf(int voter) {
         List<Node> all = ports.keySet().stream()
                 .filter(endpoint -> endpoint.id() == voter)

@@ -2,7 +2,7 @@ package scripts.lib.core.cli;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** A clock that stands still while this process is suspended, so that such a pause isn't a node's silence. */
+/** A clock that doesn't advance while this process is suspended, so that such a pause isn't a node's silence. */
 public final class AwakeClock {
     private static final long TICK_NANOS = 100_000_000;
     private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;

@@ -14,7 +14,7 @@ import scripts.lib.core.kafka.PortState;
 
 /**
  * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a
- * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried beside it.
+ * slow handshake, so a late attempt keeps its whole timeout while the other addresses are tried in parallel.
  *
  * @param handshakeMs how long the node took to connect, authenticate and respond
  * @param choice the responses of the bootstrap servers
@@ -23,7 +23,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
         implements AutoCloseable {
     private static final int NEXT_BROKER_AFTER_MS = 800;
 
-    /** After the first response, the other bootstrap servers get this long, or half of its time if that is more. */
+    /** After the first response, the other bootstrap servers get at least this long, and more on a slow network. */
     private static final int COMPARISON_MS = 400;
 
     private static final int RETRY_INTERVAL_MS = 500;

@@ -30,7 +30,7 @@ public final class ProgramEnvironment {
         Path used = connection.options.commandConfig;
         if (!keepsFile && !file.isEmpty() && used != null && isSameFile(used, Path.of(file))) {
             connection.sayOnce("Warning: your program doesn't get " + CLIENT_FILE_VARIABLE
-                    + ", because that file names other addresses than this run uses.");
+                    + ", because this run doesn't use the addresses in that file.");
         }
         return keepsFile ? new ProcessBuilder(command) : withoutClientFile(command);
     }

@@ -64,7 +64,7 @@ public final class Observations {
     long quorumResponseTimeMs;
     long quorumUnansweredSinceMs = NOT_WAITING;
 
-    /** Whether a new cluster on the same ports takes the place of one that is gone. A wait belongs to one cluster. */
+    /** Whether a new cluster on the same ports may replace a stopped cluster. A wait never allows that. */
     public boolean followsNewCluster;
 
     private NodeView cluster;

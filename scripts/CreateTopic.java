@@ -1541,7 +1541,7 @@ public class CreateTopic implements Callable<Integer> {
                         .get();
             }
 
-            /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+            /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */
             private void attempt(Node node) {
                 try {
                     NodeClient client = new NodeClient(clients, node);

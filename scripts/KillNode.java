@@ -539,14 +539,14 @@ public class KillNode implements Callable<Integer> {
                     .select(words.stream().map(runtime::translate).toList());
         }
 
-        /** If the runtime sees the processes, the port of a dead one is left out, as another cluster may have it. */
+        /** Leaves out the ports of the nodes that are known to be down, because another cluster may have them. */
         private Clients clientsFor(List<Target> known) {
-            String live = known.stream()
-                    .filter(node -> node.isBroker() && node.port >= 0 && node.state != State.DOWN)
-                    .map(node -> Endpoint.address(node.toNode()))
+            String others = Endpoint.parse(clients.addresses()).stream()
+                    .filter(address ->
+                            known.stream().noneMatch(node -> node.state == State.DOWN && node.port == address.port()))
+                    .map(Endpoint::address)
                     .collect(joining(","));
-            boolean isUnknown = live.isEmpty() || known.stream().anyMatch(node -> node.state == State.UNKNOWN);
-            return isUnknown ? clients : clients.with(Map.of("bootstrap.servers", live));
+            return others.isEmpty() ? clients : clients.with(Map.of("bootstrap.servers", others));
         }
 
         /** Returns the nodes that got a fault, including one whose fault failed or is still in progress. */
@@ -4152,7 +4152,7 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** Among several clusters, one is meant if it alone advertises all of the addresses, and serves half of them. */
+        /** A cluster is meant if it alone advertises all of the addresses, and serves at least half of them. */
         boolean isMeant(NodeView view) {
             List<NodeView> others =
                     views.values().stream().filter(view::isOtherCluster).toList();
@@ -4433,7 +4433,7 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** The quorum's description has no cluster ID, so a port that another cluster may have taken is asked for it. */
+        /** The quorum's description has no cluster ID, so that is checked first if the port may have been taken. */
         private void askQuorumAt(Route route) {
             long askedMs = nowMs();
             NodeLine.Request trusting = (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs);
@@ -5005,7 +5005,7 @@ public class KillNode implements Callable<Integer> {
                         .get();
             }
 
-            /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+            /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */
             private void attempt(Node node) {
                 try {
                     NodeClient client = new NodeClient(clients, node);

@@ -21,7 +21,7 @@ class ExpiredCertificateTest {
 
     @Test
     void everyCommandNamesTheExpiredCertificate() throws Exception {
-        cluster.upWithProblem("--timeouts", "fast", "--nodes", "1", "--security", "tls", "--expired");
+        cluster.upUnchecked("--timeouts", "fast", "--nodes", "1", "--security", "tls", "--expired");
         String config = dataDir.resolve("client.properties").toString();
 
         for (SecurityTest.Attempt attempt : SecurityTest.attempts().toList()) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ class FaultInjectorTest {
     private static final KillNode.Listener SILENT = new KillNode.Listener() {};
 
     private final List<String> actions = new CopyOnWriteArrayList<>();
+    private final List<Target> deadNodes = new CopyOnWriteArrayList<>();
     private PlantedBrokers brokers;
     private KillNode.Injector injector;
 
@@ -35,10 +37,10 @@ class FaultInjectorTest {
 
         @Override
         public List<Target> nodes() {
-            return Stream.of(1, 2, 3)
+            var running = Stream.of(1, 2, 3)
                     .map(id ->
-                            new Target(id, "kafka0" + id, "localhost", 1, "broker,controller", KillNode.State.RUNNING))
-                    .toList();
+                            new Target(id, "kafka0" + id, "localhost", 1, "broker,controller", KillNode.State.RUNNING));
+            return Stream.concat(running, deadNodes.stream()).toList();
         }
 
         @Override
@@ -96,6 +98,23 @@ class FaultInjectorTest {
 
         injector.inject(new Fault(List.of("1", "2"), Mode.KILL, true), SILENT);
         assertEquals(List.of("kill 1", "kill 2"), actions);
+    }
+
+    @Test
+    void ignoresAnotherClusterOnThePortOfANodeThatIsDown() throws Exception {
+        try (PlantedBrokers other = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.clusterId = "own";
+            other.clusterId = "other";
+            deadNodes.add(new Target(4, "kafka04", "localhost", other.port(), "broker", KillNode.State.DOWN));
+            var both = Map.of("bootstrap.servers", other.address() + "," + brokers.address());
+            injector = new KillNode.Injector(
+                    new RecordingRuntime(),
+                    brokers.clients(KillNode.Clients::new).with(both));
+
+            injector.inject(new Fault(List.of("controller"), Mode.KILL, false), SILENT);
+
+            assertEquals(List.of("kill 2"), actions);
+        }
     }
 
     @Test

@@ -56,8 +56,11 @@ class LinksTest {
         // The cluster is created without links, because adding them later is the harder case.
         cluster.up("--timeouts", "fast");
         cluster(dataDir, "down").exits(Cli.OK);
-        cluster.up("--links", "--timeouts", "fast");
+        cluster.upUnchecked("--links", "--timeouts", "fast");
         connectionsAroundTheLinks = connectionsToControllersAtTheClientAddress();
+
+        // This comes second, because a broker forwards its first request to the controller's former address.
+        cluster.requireNoProblem();
 
         assertEquals(
                 Cli.OK,

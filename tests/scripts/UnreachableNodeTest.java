@@ -103,7 +103,7 @@ class UnreachableNodeTest {
         signal("STOP", watch);
         Thread.sleep(5_000);
         signal("CONT", watch);
-        brokers.leaderEpoch++;
+        brokers.leaderEpoch = 42;
         TestCluster.await("the next epoch", () -> watch.text().contains("epoch " + brokers.leaderEpoch));
         watch.interrupt();
 

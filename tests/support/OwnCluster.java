@@ -50,13 +50,13 @@ public final class OwnCluster {
 
     /** Runs {@code cluster up}, and fails unless that succeeds and health finds no problem. */
     public TestCluster.Run up(String... options) throws Exception {
-        TestCluster.Run run = upWithProblem(options);
+        TestCluster.Run run = upUnchecked(options);
         requireNoProblem();
         return run;
     }
 
-    /** Starts a cluster that isn't meant to be sound. */
-    public TestCluster.Run upWithProblem(String... options) {
+    /** Starts a cluster without running health, for example because it isn't meant to be sound. */
+    public TestCluster.Run upUnchecked(String... options) {
         String[] command = {"up", "--port-base=" + portBase};
         return TestCluster.cluster(dataDir, TestCluster.with(command, options)).exits(Cli.OK);
     }

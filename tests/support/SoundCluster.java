@@ -72,7 +72,7 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
         }
     }
 
-    /** Asks whether a node can restart, and asks again if the only obstacle is a node that has briefly fallen behind. */
+    /** Asks whether a node can restart, and retries if the only obstacle is a node that has briefly fallen behind. */
     public TestCluster.Run askForRestart(int node) throws Exception {
         TestCluster.Run run;
         int attempt = 0;

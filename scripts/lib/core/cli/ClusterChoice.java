@@ -30,7 +30,7 @@ public final class ClusterChoice {
         }
     }
 
-    /** Among several clusters, one is meant if it alone advertises all of the addresses, and serves half of them. */
+    /** A cluster is meant if it alone advertises all of the addresses, and serves at least half of them. */
     boolean isMeant(NodeView view) {
         List<NodeView> others =
                 views.values().stream().filter(view::isOtherCluster).toList();

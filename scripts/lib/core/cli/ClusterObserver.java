@@ -288,7 +288,7 @@ public final class ClusterObserver implements AutoCloseable {
         }
     }
 
-    /** The quorum's description has no cluster ID, so a port that another cluster may have taken is asked for it. */
+    /** The quorum's description has no cluster ID, so that is checked first if the port may have been taken. */
     private void askQuorumAt(Route route) {
         long askedMs = nowMs();
         NodeLine.Request trusting = (client, timeoutMs) -> describeQuorum(route, askedMs, client, timeoutMs);

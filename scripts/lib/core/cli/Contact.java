@@ -193,7 +193,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                     .get();
         }
 
-        /** An attempt that has lost isn't aborted, because a broker may log a broken handshake as a failed login. */
+        /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */
         private void attempt(Node node) {
             try {
                 NodeClient client = new NodeClient(clients, node);

@@ -8,6 +8,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.*;
+import scripts.lib.core.cli.AwakeClock;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
@@ -29,7 +30,7 @@ class WatchLeadersTest {
     private LeaderLink broker(int id) {
         LeaderLink link = new LeaderLink(LeaderLink.Kind.BY_BROKER, new Node(id, "localhost", 1), null, watch);
         link.live = true;
-        link.askedAt = System.nanoTime();
+        link.askedAt = AwakeClock.nanoTime();
         watch.links.add(link);
         return link;
     }
@@ -74,7 +75,7 @@ class WatchLeadersTest {
     void aBrokerThatDoesNotAnswerNoLongerCounts() {
         watch.see(one, names(2, 8));
         one.pending = true;
-        one.askedAt = System.nanoTime() - 2_000_000_000L;
+        one.askedAt = AwakeClock.nanoTime() - 2_000_000_000L;
         watch.see(two, error());
         assertEquals(List.of(2, -1), seen);
     }

@@ -39,7 +39,12 @@ class InvocationTest {
         String alone = createTopic(CATALOG, "--list");
         assertTrue(alone.contains("'jbang WatchIsr.java --once'"), alone);
 
-        String needsClone = createTopic(CATALOG, "-b=localhost:1");
+        // A new cluster is suggested only if the closed port belongs to the lab.
+        Files.writeString(
+                Files.createDirectory(temp.resolve("cluster")).resolve("client.properties"),
+                "bootstrap.servers=localhost:1");
+        String needsClone =
+                createTopic(Map.of("JBANG_RUNTIME_SHELL", "bash", "KRAFT_LAB_HOME", temp.toString()), "orders");
         assertTrue(needsClone.contains("'KRAFT_LAB_CLONE/jbang cluster up'"), needsClone);
 
         String inClone = run(CreateTopic.class, CATALOG, Repository.ROOT, "--list");
@@ -63,7 +68,7 @@ class InvocationTest {
     @Test
     void rewritesCommandsButNotPaths() throws Exception {
         String paths = "../jbang lab, a/./jbang lab, ./jbang app.java, ./jbang tests/x, ./jbang perf@mine";
-        Files.writeString(temp.resolve("options"), "'--nonsense=" + paths + ", then ./jbang find-controller.'");
+        Files.writeString(temp.resolve("options"), "'--timeout=" + paths + ", then ./jbang find-controller.'");
 
         String error = createTopic(CATALOG, "@options");
 
@@ -85,7 +90,7 @@ class InvocationTest {
 
     @Test
     void messagesQuoteTheUsersOwnLauncherUnchanged() throws Exception {
-        String error = createTopic(CATALOG, "--nonsense=./jbang start-node");
+        String error = createTopic(CATALOG, "--timeout=./jbang start-node");
 
         assertTrue(error.contains("./jbang start-node"), error);
     }

@@ -41,8 +41,8 @@ import scripts.lib.core.cli.TerminalWidth;
             "Lists a cluster's problems, starting with the most severe, and suggests fixes. It never changes the"
                     + " cluster.",
             "",
-            "The exit code is 0 if the cluster is healthy, 15 if it has a problem, 11 if the quorum is lost, and 14 if"
-                    + " part of the cluster couldn't be checked."
+            "The exit code is 0 if the cluster is healthy, 15 if it has a problem, 11 if the quorum is lost, 14 if"
+                    + " part of the cluster couldn't be checked, and 10 if it is unreachable."
         })
 public class Health implements Callable<Integer> {
     @Option(

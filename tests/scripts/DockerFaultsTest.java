@@ -344,11 +344,10 @@ class DockerFaultsTest {
             }
             for (String word : List.of("4", namesake, label)) {
                 TestCluster.Run run = killNode(word, "--force").exits(2);
-                assertTrue(
-                        run.err()
-                                .contains("There is no node '" + word
-                                        + "'. The nodes are 1 (kafka01), 2 (kafka02), 3 (kafka03)."),
-                        run.err());
+                String expected = word.equals(namesake)
+                        ? "The container kafka04 isn't one of the lab's nodes."
+                        : "There is no node '" + word + "'. The nodes are 1 (kafka01), 2 (kafka02), 3 (kafka03).";
+                assertTrue(run.err().contains(expected), run.err());
             }
             TestCluster.Run all = killNode("all", "--mode", "pause", "--force");
             assertEquals("kafka01 paused\nkafka02 paused\nkafka03 paused\n", all.out());

@@ -56,11 +56,10 @@ class LinksTest {
         // The cluster is created without links, because adding them later is the harder case.
         cluster.up("--timeouts", "fast");
         cluster(dataDir, "down").exits(Cli.OK);
-        cluster.upUnchecked("--links", "--timeouts", "fast");
-        connectionsAroundTheLinks = connectionsToControllersAtTheClientAddress();
+        cluster.up("--links", "--timeouts", "fast");
 
-        // This comes second, because a broker forwards its first request to the controller's former address.
-        cluster.requireNoProblem();
+        // By now, the health check has made each broker connect to the controller to forward a request.
+        connectionsAroundTheLinks = connectionsToControllersAtTheClientAddress();
 
         assertEquals(
                 Cli.OK,

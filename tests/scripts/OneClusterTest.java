@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +82,17 @@ class OneClusterTest {
 
         TestCluster.run(KillNode::run, TestCluster.with(options, "2")).exits(Cli.OK);
         TestCluster.run(KillNode::run, TestCluster.with(options, "3")).exits(Cli.MISSED);
+    }
+
+    @Test
+    void healthSaysThatTheDeadNodesPortIsTaken() {
+        own.portOfThird = OptionalInt.of(other.port());
+        own.fenced = Set.of(3);
+        own.lastFetchMs.put(3, 0L);
+
+        TestCluster.Run run = TestCluster.run(Health::run, "-b", own.address(), "--json");
+
+        assertTrue(run.exits(Cli.MISSED).out().contains("another node responds at " + other.address()), run.out());
     }
 
     @Test

@@ -77,6 +77,9 @@ class UnknownOptionTest {
         consumer-perf | --broker-list,%s                  | Use --bootstrap-server instead of --broker-list.
         consumer-perf | --topic,t,--threads=%s            | Remove --threads
         perf          | --topic,t,--num-records,1,--record-size,1,--throughput,1,--command-property,a=b,-p%s | '-p' must
+        health        | --restart,--one=%s                | '--one' isn't a valid node ID
+        health        | --timeout,--one=%s                | '--one' is not a duration
+        create-topic  | orders,--partitions,--one=%s      | '--one' is not an int
         health        | stray                             | Unmatched argument at index 0: 'stray'
         health        | --timeout,soon                    | 'soon' is not a duration
         """)

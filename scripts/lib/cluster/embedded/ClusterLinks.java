@@ -96,11 +96,6 @@ public final class ClusterLinks {
         }
     }
 
-    /** Restarts the forwarder, so that every node and client has to reconnect. */
-    void dropAllConnections() throws IOException {
-        new LinkProcess(directory).start();
-    }
-
     /** Adds links for nodes that have joined the cluster. Does nothing if the cluster doesn't use links. */
     void addNewNodes(ClusterShape shape, Cli.Common common) throws Exception {
         if (isEnabled()) {

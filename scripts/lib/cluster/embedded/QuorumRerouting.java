@@ -4,13 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 
 /**
@@ -18,7 +20,8 @@ import scripts.lib.core.os.OwnFiles;
  *
  * <p>A dynamic quorum stores the voters' addresses in the metadata log. The voters first connect to the stored address,
  * 127.0.0.1, which the forwarder treats as a client's address. They soon store their new addresses, but they keep those
- * connections. So an isolated controller would keep its followers and stay active.
+ * connections. So an isolated controller would keep its followers and stay active. A broker even keeps the old address
+ * for its later connections to the controller, so only a restart helps.
  */
 final class QuorumRerouting {
     private static final String DIRECT_HOST = "127.0.0.1";
@@ -57,7 +60,7 @@ final class QuorumRerouting {
         return false;
     }
 
-    /** Waits until the quorum has stored the new addresses, and then makes all nodes reconnect. */
+    /** Waits until the quorum has stored the new addresses, and then restarts all nodes. */
     static void runIfScheduled(NodeSettings settings, Cli.Common common, Duration timeout) throws Exception {
         LocalCluster cluster = settings.cluster();
         if (Files.notExists(marker(cluster))) {
@@ -74,17 +77,33 @@ final class QuorumRerouting {
             }
         }
 
-        cluster.links().dropAllConnections();
+        common.say("Restarting the nodes once, so that all their connections use the links ...");
+        Set<ProcessHandle> running = LocalNode.processes(cluster.nodes());
+        LocalProcess.terminate(running);
+        boolean isInterrupted = LocalProcess.awaitEnd(running);
+        for (LocalNode node : cluster.nodes()) {
+            node.forget();
+        }
+        if (isInterrupted) {
+            throw new InterruptedException();
+        }
+
+        new NodeStart(settings, common, cluster.nodes()).run(cluster.nodes(), timeout);
         Files.delete(marker(cluster));
-        new NodeStart(settings, common, cluster.nodes()).run(List.of(), timeout);
     }
 
+    /** Returns true once every node's metadata log has the new addresses. */
     private static boolean hasOnlyLinkedAddresses(Admin admin) throws InterruptedException {
         try {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            return quorum.nodes().values().stream()
-                    .flatMap(voter -> voter.endpoints().stream())
-                    .noneMatch(endpoint -> endpoint.host().equals(DIRECT_HOST));
+            long logLengths = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                    .map(QuorumInfo.ReplicaState::logEndOffset)
+                    .distinct()
+                    .count();
+            return logLengths == 1
+                    && quorum.nodes().values().stream()
+                            .flatMap(voter -> voter.endpoints().stream())
+                            .noneMatch(endpoint -> endpoint.host().equals(DIRECT_HOST));
         } catch (ExecutionException noActiveControllerYet) {
             return false;
         }

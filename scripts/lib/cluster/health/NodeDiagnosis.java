@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import scripts.lib.cluster.health.NodeProblem.Kind;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.kafka.BrokerState;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PortState;
@@ -111,7 +112,19 @@ final class NodeDiagnosis {
                 Optional.of(
                         broker.node().isFenced() && isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER);
         };
-        kind.ifPresent(found -> problems.add(new NodeProblem(found, broker.id(), broker.address())));
+        kind.ifPresent(found -> add(new NodeProblem(found, broker.id(), broker.address())));
+    }
+
+    /** A dead node can't simply be started if another one has taken its port. */
+    private void add(NodeProblem problem) {
+        boolean isDead = problem.kind() == Kind.DEAD_BROKER || problem.kind() == Kind.DEAD_VOTER;
+        BrokerStatus broker = listed.get(problem.node());
+        if (isDead && broker != null && broker.obstacle().equals(Optional.of(Kind.WRONG_ADDRESS))) {
+            problems.add(problem.withAdvice("another node responds at " + Cli.printable(broker.address())
+                    + ", so free that port or correct advertised.listeners, and then " + problem.advice()));
+        } else {
+            problems.add(problem);
+        }
     }
 
     private BrokerState.Fetching fetchingOf(int id) {
@@ -180,8 +193,7 @@ final class NodeDiagnosis {
         boolean isAlive = listed.containsKey(id) ? listed.get(id).isPortOpen() : port.isOpen();
         Kind kind = isAlive ? Kind.ABSENT_VOTER : Kind.DEAD_VOTER;
 
-        problems.add(
-                new NodeProblem(progressOf(id) == Progress.BEHIND ? Kind.LAGGING_VOTER : kind, id, port.address()));
+        add(new NodeProblem(progressOf(id) == Progress.BEHIND ? Kind.LAGGING_VOTER : kind, id, port.address()));
     }
 
     /** In a cluster without any partitions, an empty broker isn't a sign of planned work. */

@@ -14,9 +14,10 @@ import java.util.stream.Collectors;
  */
 public record NodeProblem(Kind kind, int node, String location, String advice) {
     /** Kafka can't merge metadata logs. If the nodes only get the same voters, their brokers no longer start. */
-    private static final String MERGE_ADVICE = "list only one cluster in -b. Merging them destroys all topics and"
-            + " records: stop the nodes, delete their log directories, give each its own node.id and the same"
-            + " controller.quorum.voters or --initial-controllers, and format them with one cluster ID";
+    private static final String MERGE_ADVICE = "list only one cluster in -b. If they were meant to be one cluster,"
+            + " you can only rebuild it, which destroys all topics and records. To do that, stop the nodes, delete"
+            + " their log directories, give each its own node.id and the same controller.quorum.voters or"
+            + " --initial-controllers, and format them with one cluster ID";
 
     private static final String VOTER_ADDRESS_ADVICE = "correct the controller address of node %d in"
             + " advertised.listeners, or in every node's controller.quorum.voters";

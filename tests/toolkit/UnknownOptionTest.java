@@ -79,7 +79,7 @@ class UnknownOptionTest {
         perf          | --topic,t,--num-records,1,--record-size,1,--throughput,1,--command-property,a=b,-p%s | '-p' must
         health        | --restart,--one=%s                | '--one' isn't a valid node ID
         health        | --timeout,--one=%s                | '--one' is not a duration
-        create-topic  | orders,--partitions,--one=%s      | '--one' is not an int
+        create-topic  | orders,--partitions,--one=%s      | '--one' is not a whole number
         health        | stray                             | Unmatched argument at index 0: 'stray'
         health        | --timeout,soon                    | 'soon' is not a duration
         """)

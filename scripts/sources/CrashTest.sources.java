@@ -98,6 +98,7 @@
 //SOURCES ../lib/crashtest/calls/Words.java
 //SOURCES ../lib/crashtest/input/HttpChannel.java
 //SOURCES ../lib/crashtest/input/ListedInput.java
+//SOURCES ../lib/crashtest/input/TemplateInput.java
 //SOURCES ../lib/crashtest/input/TopicChannel.java
 //SOURCES ../lib/crashtest/input/file/ConsoleDump.java
 //SOURCES ../lib/crashtest/input/file/InputFile.java

@@ -28,6 +28,7 @@
 //SOURCES ../lib/crashtest/app/InputTopics.java
 //SOURCES ../lib/crashtest/app/Instance.java
 //SOURCES ../lib/crashtest/app/Instances.java
+//SOURCES ../lib/crashtest/app/KeyUpdates.java
 //SOURCES ../lib/crashtest/app/KeyedSink.java
 //SOURCES ../lib/crashtest/app/RunPlan.java
 //SOURCES ../lib/crashtest/app/RunState.java
@@ -57,10 +58,12 @@
 //SOURCES ../lib/crashtest/checks/FaultCheck.java
 //SOURCES ../lib/crashtest/checks/FinalValues.java
 //SOURCES ../lib/crashtest/checks/Finding.java
+//SOURCES ../lib/crashtest/checks/HiddenDuplicates.java
 //SOURCES ../lib/crashtest/checks/HistoryCheck.java
 //SOURCES ../lib/crashtest/checks/IdCheck.java
 //SOURCES ../lib/crashtest/checks/IdCopies.java
 //SOURCES ../lib/crashtest/checks/Judgement.java
+//SOURCES ../lib/crashtest/checks/KeyedCoverage.java
 //SOURCES ../lib/crashtest/checks/KeyedRows.java
 //SOURCES ../lib/crashtest/checks/KeyedTableCheck.java
 //SOURCES ../lib/crashtest/checks/LastOffsetCheck.java
@@ -71,6 +74,7 @@
 //SOURCES ../lib/crashtest/checks/RecordCounts.java
 //SOURCES ../lib/crashtest/checks/ReferenceCheck.java
 //SOURCES ../lib/crashtest/checks/RepeatedRecords.java
+//SOURCES ../lib/crashtest/checks/ReplacedRows.java
 //SOURCES ../lib/crashtest/checks/RequestCheck.java
 //SOURCES ../lib/crashtest/checks/RestartCheck.java
 //SOURCES ../lib/crashtest/checks/Resumptions.java
@@ -116,6 +120,7 @@
 //SOURCES ../lib/crashtest/faults/eachcall/Fates.java
 //SOURCES ../lib/crashtest/faults/eachcall/Gap.java
 //SOURCES ../lib/crashtest/faults/eachcall/HeldCall.java
+//SOURCES ../lib/crashtest/faults/eachcall/KeyUpdate.java
 //SOURCES ../lib/crashtest/faults/eachcall/LastingFailure.java
 //SOURCES ../lib/crashtest/faults/eachcall/Mark.java
 //SOURCES ../lib/crashtest/faults/eachcall/PlannedTable.java
@@ -149,6 +154,7 @@
 //SOURCES ../lib/crashtest/history/Exemptions.java
 //SOURCES ../lib/crashtest/history/History.java
 //SOURCES ../lib/crashtest/history/HistoryFile.java
+//SOURCES ../lib/crashtest/history/InputKeys.java
 //SOURCES ../lib/crashtest/history/InputTable.java
 //SOURCES ../lib/crashtest/history/NewestRecords.java
 //SOURCES ../lib/crashtest/history/Op.java
@@ -162,7 +168,6 @@
 //SOURCES ../lib/crashtest/input/InputPlan.java
 //SOURCES ../lib/crashtest/input/InputRecords.java
 //SOURCES ../lib/crashtest/input/Template.java
-//SOURCES ../lib/crashtest/input/TemplateInput.java
 //SOURCES ../lib/crashtest/input/schema/CodecLibraries.java
 //SOURCES ../lib/crashtest/input/schema/JsonCodec.java
 //SOURCES ../lib/crashtest/input/schema/RecordCodec.java

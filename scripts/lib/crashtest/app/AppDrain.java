@@ -21,6 +21,9 @@ public final class AppDrain {
     /** This fills the usual buffers, and isn't a multiple of their sizes. */
     private static final int BUFFER_RECORDS = 1_009;
 
+    /** This many keys are very likely to cover every partition. */
+    private static final int KEYS_AFTER_FAULT = 100;
+
     public final KeyedSink keyedSink;
 
     private final RunningApp app;
@@ -59,6 +62,11 @@ public final class AppDrain {
 
     private void awaitNewCommit() throws Exception {
         int end = progress.fed() + (app.feeder().willFeedMore() ? 1 : 0);
+        if (output.isKeyed()) {
+            // A fault may affect the next record of any partition, which must therefore be read before a burst follows.
+            app.feeder().feedMore(KEYS_AFTER_FAULT);
+        }
+
         IdleTimer sinceHandled = new IdleTimer(app::nanoTime);
         Callable<Boolean> isCaughtUp = () -> {
             if (app.isStarting() || progress.handledPrefix() < end) {

@@ -24,4 +24,7 @@ public interface InputTopics {
 
     /** Returns how many records it takes to reach every partition that the first {@code end} records reach. */
     int recordsToCoverPartitions(int end);
+
+    /** Returns the partition that a record will get. All HTTP requests have the same one. */
+    int partitionOf(int index);
 }

@@ -1,26 +1,25 @@
 package scripts.lib.crashtest.app;
 
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.InputKeys;
 import scripts.lib.crashtest.history.NewestRecords;
+import scripts.lib.crashtest.input.InputFeeder;
 import scripts.lib.crashtest.output.OutputRecorder;
+import scripts.lib.faults.model.FaultTask;
 
 /**
- * Feeds and inspects a sink that keeps one row for each key. The next update of a key would repair whatever a fault has
- * done to its row. So the input continues only while every row is right, and then updates only half of the keys.
+ * Inspects a sink that keeps one row for each key, and limits its input. The next update of a key would repair whatever
+ * a fault has done to its row. So each key gets at most one record, until a read has shown that every row is right, or
+ * an inspection has found the wrong ones. Only {@link KeyUpdates} feeds more.
  */
-public final class KeyedSink {
-    /** An application that filters records is unlikely to store this many in a row. */
-    private static final int PROBE_RECORDS = 24;
+public final class KeyedSink implements InputFeeder.Gate {
+    static final String AWAITED = "each key's newest record to reach the sink";
 
-    private static final int MIN_BURST_RECORDS = 24;
-    private static final String AWAITED = "each key's newest record to reach the sink";
-    private static final Duration MAX_PROBE_TIME = Duration.ofSeconds(10);
     private static final Duration MAX_COMMIT_WAIT = Duration.ofSeconds(10);
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
 
@@ -29,13 +28,14 @@ public final class KeyedSink {
     private final AppWaits waits;
     private final InputProgress progress;
     private final OutputRecorder output;
-    private final NewestRecords rule;
 
     /** An inspection has already found these records missing, so nothing waits for them any more. */
     private final Set<Integer> givenUp = ConcurrentHashMap.newKeySet();
 
-    private volatile boolean isInspecting;
-    private volatile int allowedRecords;
+    private volatile boolean isInputHeld;
+
+    /** The table has been checked for this many records. */
+    private volatile int checked;
 
     KeyedSink(RunningApp app) {
         this.app = app;
@@ -43,7 +43,10 @@ public final class KeyedSink {
         waits = new AppWaits(app);
         progress = app.progress();
         output = progress.output;
-        rule = new NewestRecords(plan.header().keys().orElse(0), plan.records()::isAltered, this::isOptional);
+    }
+
+    InputKeys keys() {
+        return plan.records().keys().orElseThrow();
     }
 
     private boolean isOptional(int index) {
@@ -52,87 +55,80 @@ public final class KeyedSink {
         return wasNotAccepted || output.isDeadLettered(index);
     }
 
-    private boolean isAllowed() {
-        Entry.Header header = plan.header();
-        return header.keys().isPresent() && header.sink() && output.tracksIds() && !header.compareChosen();
+    /** Half of the rows stay as they are, so that they show if a fault brings back an old record. */
+    @Override
+    public int pacedLimit() {
+        int start = checkedRecords();
+        return isInputHeld ? 0 : start + (keys().count + 1) / 2;
     }
 
-    /** Returns true if the options allow a keyed table, and the sink has no two rows of one key so far. */
-    public boolean isPossible() {
-        BitSet rows = output.sinkRows();
-        return isAllowed()
-                && !rows.isEmpty()
-                && rows.stream().map(index -> index % rule.keys()).distinct().count() == rows.cardinality();
+    @Override
+    public int limit() {
+        return checkedRecords() + keys().count;
     }
 
-    /**
-     * Updates every key a few times. The sink is a keyed table only if each update replaces its key's row, which rules
-     * out one that should keep every record and has lost most of them. Call this once the first records are fed.
-     */
-    public void recognize() throws Exception {
-        if (isAllowed()) {
-            try (Hook wait = app.state().awaited.begin(AWAITED)) {
-                awaitCurrent();
-                if (isPossible()) {
-                    probe();
-                }
-            }
-        }
+    @Override
+    public void onShortBurst(int wanted, int fed) {
+        app.record(new Entry.ShortBurst(wanted, fed));
     }
 
-    private void probe() throws Exception {
-        int first = progress.fed();
-        long startNanos = app.nanoTime();
-        app.record(new Entry.CaughtUp(first, false));
-        do {
-            app.feeder().feedMore(rule.keys());
-            if (!awaitCurrent() || !isPossible()) {
-                return;
-            }
-        } while (progress.fed() - first < PROBE_RECORDS
-                && app.state().clock.since(startNanos).compareTo(MAX_PROBE_TIME) < 0);
-
-        output.useKeyedTable(progress.fed());
-        app.feeder().limitBy(this::allowedRecords);
-    }
-
-    private int allowedRecords() {
+    private int checkedRecords() {
         if (isCurrent()) {
-            allowNextUpdates();
+            checked = progress.fed();
         }
-        return isInspecting ? 0 : allowedRecords;
-    }
-
-    private void allowNextUpdates() {
-        allowedRecords = progress.fed() + (rule.keys() + 1) / 2;
-    }
-
-    /** Only a burst has several records of one key in flight, which an application may reorder. */
-    public void feedBurst() {
-        app.feeder().feedMore(Math.max(MIN_BURST_RECORDS, 2 * rule.keys()));
+        return checked;
     }
 
     private IntStream missing() {
+        NewestRecords rule = new NewestRecords(keys(), plan.records()::isAltered, this::isOptional);
         return IntStream.of(rule.missingFrom(output.sinkRows()::get, progress.fed()));
     }
 
-    private boolean isCurrent() {
+    boolean isCurrent() {
         return missing().allMatch(givenUp::contains);
     }
 
+    /** Stops the paced input until the next inspection has ended. */
+    void holdInput() {
+        // The feeder's lock waits for a tick that is in progress.
+        synchronized (app.feeder()) {
+            isInputHeld = true;
+        }
+    }
+
     /**
-     * Holds the input until the application has caught up, and marks that moment for the check. Call this before
-     * feeding anything that could repair a row. It does nothing for another kind of output.
+     * Runs a task that feeds a burst. For a keyed table, this first waits until every key can take a record, unless
+     * another fault is active.
+     */
+    public void withRoomForBurst(FaultTask task) throws Exception {
+        if (!output.isKeyed() || app.state().excuses.isImpaired()) {
+            task.run();
+            return;
+        }
+
+        holdInput();
+        try (Hook wait = app.state().awaited.begin(AWAITED)) {
+            if (!awaitCurrent()) {
+                recordInspection();
+            }
+        }
+        try {
+            task.run();
+        } finally {
+            isInputHeld = false;
+        }
+    }
+
+    /**
+     * Holds the input until the application has caught up, and marks that moment for the check. It does nothing for
+     * another kind of output.
      */
     public void inspect() throws Exception {
         if (!output.isKeyed()) {
             return;
         }
 
-        // The feeder's lock waits for a tick that is in progress.
-        synchronized (app.feeder()) {
-            isInspecting = true;
-        }
+        holdInput();
         try (Hook wait = app.state().awaited.begin(AWAITED)) {
             awaitEndOfReplay();
             Entry caughtUp = new Entry.CaughtUp(progress.fed(), false);
@@ -141,15 +137,19 @@ public final class KeyedSink {
                     return;
                 }
             }
-
-            boolean isExcused = app.isStarting() || !app.isKafkaHealthy();
-            app.record(new Entry.CaughtUp(progress.fed(), isExcused));
-            if (!isExcused) {
-                missing().forEach(givenUp::add);
-            }
+            recordInspection();
         } finally {
-            allowNextUpdates();
-            isInspecting = false;
+            checked = progress.fed();
+            isInputHeld = false;
+        }
+    }
+
+    /** Call this once the wait for the missing records is over. */
+    private void recordInspection() throws InterruptedException {
+        boolean isExcused = app.isStarting() || !app.isKafkaHealthy();
+        app.record(new Entry.CaughtUp(progress.fed(), isExcused));
+        if (!isExcused) {
+            missing().forEach(givenUp::add);
         }
     }
 
@@ -164,7 +164,7 @@ public final class KeyedSink {
     }
 
     /** Returns false if a row is still wrong after the application has committed everything, or has stopped working. */
-    private boolean awaitCurrent() throws Exception {
+    boolean awaitCurrent() throws Exception {
         AppTimeouts timeouts = app.state().timeouts;
         if (output.isKeyed()) {
             app.readOutput();

@@ -13,7 +13,8 @@ enum Excuse {
     UNACKNOWLEDGED("the input wasn't accepted"),
     BAD("crash-test made the record bad on purpose"),
     SKIPPED("crash-test skipped the record to get the application past a bad one"),
-    TRUNCATED("Kafka lost the input");
+    TRUNCATED("Kafka lost the input"),
+    REPLACED("another record of the key had the row when the sink was read");
 
     private final String reason;
 

@@ -103,6 +103,8 @@ final class IdCheck {
             return Optional.of(Excuse.BAD);
         } else if (!history.inputs.isAcknowledged(index)) {
             return Optional.of(Excuse.UNACKNOWLEDGED);
+        } else if (copies.isOnlyReplaced(index)) {
+            return Optional.of(Excuse.REPLACED);
         }
         return exemptions.mayBeLost(index) && copies.copies(index) == 0
                 ? Optional.of(Excuse.SKIPPED)
@@ -111,7 +113,10 @@ final class IdCheck {
 
     /** The period of this record never ended, but its output had already appeared. */
     private boolean hasArrivedUnchecked(int index) {
-        return history.inputs.isAcknowledged(index) && !exemptions.isUnchecked(index) && copies.copies(index) > 0;
+        return history.inputs.isAcknowledged(index)
+                && !exemptions.isUnchecked(index)
+                && copies.copies(index) > 0
+                && !copies.isOnlyReplaced(index);
     }
 
     /** Then the output isn't late, but its IDs are in another place. */
@@ -198,7 +203,8 @@ final class IdCheck {
         String share =
                 skipped == 0 ? "All " + expected : expected + " of " + Quantity.of(differences.expected + skipped);
         String subject = history.isKeyed()
-                ? "Every key held its newest record after " + expected + " " + noun
+                ? "Every key held its newest record after "
+                        + Quantity.of(differences.expected + excused.getOrDefault(Excuse.REPLACED, 0)) + " " + noun
                 : share + valid + " " + noun + " reached " + destination;
         findings.add(new Finding.Counts(differences, subject));
         findings.addAll(Excuse.account(fedRecords, arrived, differences.total(Differences.Kind.LOST), excused));
@@ -214,7 +220,7 @@ final class IdCheck {
         }
         history.header.outputs().forEach(this::reportLaterSharing);
 
-        if (differences.total(Differences.Kind.LOST) > 0) {
+        if (differences.total(Differences.Kind.LOST) > 0 && !areAllLossesWrongRows()) {
             findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
         }
         if (neverSeenWithoutFault > 0) {
@@ -244,6 +250,18 @@ final class IdCheck {
                     + Quantity.of(hidden, "ID") + ". They count as stored, because the command may need the"
                     + " running application."));
         }
+    }
+
+    /** The check of a keyed table has already reported those. */
+    private boolean areAllLossesWrongRows() {
+        if (!history.isKeyed()) {
+            return false;
+        }
+
+        Set<Integer> wrong = new KeyedRows(history).wrong.keySet();
+        return differences.periods(Differences.Kind.LOST).stream()
+                .flatMapToInt(period -> IntStream.of(differences.inputs(period, Differences.Kind.LOST)))
+                .allMatch(wrong::contains);
     }
 
     /** Such a record may have been routed twice, or it may be the first one that needs both outputs. */
@@ -276,7 +294,8 @@ final class IdCheck {
         }
 
         String never = history.isMirrored() ? " didn't reach " : " never reached ";
-        String verb = lostByKafka + vanishedFromSink > 0 && !history.isMirrored() ? " are missing from " : never;
+        boolean mayHaveArrived = lostByKafka + vanishedFromSink > 0 || new ReplacedRows(history).isAnyReplaced();
+        String verb = mayHaveArrived && !history.isMirrored() ? " are missing from " : never;
         return share + verb + destination + (neverSeenWithoutFault > 0 ? ", even without a fault." : ".");
     }
 }

@@ -46,6 +46,9 @@ public final class IdCopies {
     private final BitSet deadLettered = new BitSet();
     private final boolean isMirrored;
 
+    /** Each of these counts as one copy in a keyed table, because it isn't known to be lost. */
+    private final BitSet replacedUnseen = new BitSet();
+
     /** The period in which each ID last disappeared from the sink. */
     private final Map<Integer, Integer> removals = new HashMap<>();
 
@@ -71,9 +74,11 @@ public final class IdCopies {
         });
         TopicOutput.forEach(history, this::addRecord);
         if (history.isKeyed()) {
-            IntStream.range(0, size)
-                    .filter(new KeyedRows(history)::hasArrived)
-                    .forEach(index -> runningSink.counts[index] = 1);
+            KeyedRows table = new KeyedRows(history);
+            for (int index = 0; index < size; index++) {
+                replacedUnseen.set(index, table.wasReplacedUnseen(index));
+                runningSink.counts[index] = table.wasSeen(index) || replacedUnseen.get(index) ? 1 : 0;
+            }
         } else {
             SinkOutput.forEach(
                     history,
@@ -197,6 +202,11 @@ public final class IdCopies {
             return List.of();
         }
         return inTopics.size() >= inSink.size() ? inTopics : inSink;
+    }
+
+    /** Returns true if the record's arrival rests only on another record that has its row in a keyed table. */
+    boolean isOnlyReplaced(int index) {
+        return replacedUnseen.get(index) && copies(index) > 0 && (isMirrored || inTopics(index) == 0);
     }
 
     boolean wasSeenInTopics(int index) {

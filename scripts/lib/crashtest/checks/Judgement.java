@@ -31,7 +31,7 @@ public final class Judgement {
         private List<HistoryCheck> withGeneralChecks() {
             List<HistoryCheck> all = new ArrayList<>(List.of(new EndingCheck()));
             all.addAll(preconditions);
-            all.add(KeyedTableCheck::check);
+            all.addAll(List.of(KeyedTableCheck::check, HiddenDuplicates::check));
             all.addAll(List.of(new RequestCheck(), IdCheck::check, new ReferenceCheck(), OrderCheck::check));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
@@ -89,7 +89,7 @@ public final class Judgement {
 
     /** Returns why a run that goes on after the period without a fault can fail, but can't pass. */
     public static Optional<String> findBlindSpot(History history) {
-        return new Judgement(history, List.of(BLIND_SPOTS)).doubt();
+        return new Judgement(history, List.of(HiddenDuplicates::check, BLIND_SPOTS)).doubt();
     }
 
     public <T> List<T> all(Class<T> kind) {
@@ -166,11 +166,15 @@ public final class Judgement {
                         .mapToLong(Finding.FurtherFaults::count)
                         .sum();
         String sentence = counts.subject() + " despite " + Quantity.of(faults, "fault");
-        if (history.header.compare() == Compare.FINAL_VALUES || (history.isKeyed() && !history.isMirrored())) {
+        if (history.header.compare() == Compare.FINAL_VALUES) {
             return sentence + ".";
         }
 
         long duplicates = counts.differences().total(Differences.Kind.DUPLICATED);
+        if (history.isKeyed()) {
+            String inTopics = duplicates == 0 ? "" : ", with " + Quantity.of(duplicates, "duplicate") + " in topics";
+            return sentence + inTopics + ". Duplicates in the sink weren't checked.";
+        }
         return sentence + ", with " + (duplicates == 0 ? "no duplicates" : Quantity.of(duplicates, "duplicate")) + ".";
     }
 }

@@ -58,7 +58,7 @@ final class KeyedRows {
         this.history = history;
         BitSet truncated = history.inputs.truncated();
         rule = new NewestRecords(
-                history.header.keys().orElseThrow(),
+                history.keys(),
                 history.exemptions::isUnchecked,
                 index -> !history.inputs.isAcknowledged(index)
                         || truncated.get(index)
@@ -68,14 +68,20 @@ final class KeyedRows {
         uninspected.addAll(doubtful.values());
     }
 
-    /** Returns true if the table has held the record, or if a later one has made it obsolete before any inspection. */
-    boolean hasArrived(int index) {
+    boolean wasSeen(int index) {
+        return fedWhenWritten.containsKey(index);
+    }
+
+    /** Returns true if no read has shown the record, and another one of its key has hidden whether it was stored. */
+    boolean wasReplacedUnseen(int index) {
+        if (wasSeen(index)) {
+            return false;
+        }
         if (wrong.containsKey(index)) {
             return wrong.get(index).problem != Problem.LOST;
         }
         boolean isDue = !rule.isOptional().test(index) && !rule.isBad().test(index);
-        return fedWhenWritten.containsKey(index)
-                || (isDue && (index < inspected || index < newestSeenByKey.getOrDefault(keyOf(index), 0)));
+        return isDue && (index < inspected || index < newestSeenByKey.getOrDefault(keyOf(index), 0));
     }
 
     private void add(Entry entry, int period) {
@@ -90,7 +96,7 @@ final class KeyedRows {
             wasSuspended = true;
         } else if (entry instanceof Entry.Stall) {
             // The application hadn't skipped these records, but was stuck before them.
-            wrong.values().removeIf(row -> row.period == period && row.newest >= inspected - rule.keys());
+            wrong.values().removeIf(row -> row.period == period && row.newest >= inspected - rule.keys().count);
             doubtful.clear();
             inspected = Math.min(inspected, history.drainedInputs());
         } else if (entry instanceof Entry.PeriodEnd end && inspected < end.inputs()) {
@@ -107,7 +113,7 @@ final class KeyedRows {
                 .map(Entry.PeriodEnd::committed)
                 .orElse(Map.of());
         return !SinkOutput.shrankAfterStop(history)
-                && IntStream.range(Math.max(0, inspected - rule.keys()), inspected)
+                && IntStream.range(Math.max(0, inspected - rule.keys().count), inspected)
                         .allMatch(index -> history.inputs.isCommitted(index, committed));
     }
 
@@ -132,23 +138,25 @@ final class KeyedRows {
         hasSeveralRowsOfOneKey |= rowsByKey.values().stream()
                 .anyMatch(rows -> rows.stream().mapToInt(copies::get).sum() > 1);
 
+        List<Integer> badRows =
+                copies.keySet().stream().filter(rule.isBad()::test).toList();
         for (int newest : rule.missingFrom(copies::containsKey, inputs)) {
             OptionalInt actual = rowsByKey.getOrDefault(keyOf(newest), List.of()).stream()
                     .mapToInt(index -> index)
                     .max();
             if (isExcused) {
                 doubtful.put(newest, period);
-            } else if (!hasUnorderedRow(newest, actual)) {
+            } else if (!hasUnorderedRow(newest, actual, badRows)) {
                 wrong.putIfAbsent(newest, new WrongRow(period, newest, actual, problemOf(newest, actual)));
             }
         }
     }
 
     /** A request that wasn't accepted may take effect at any time, and a record without a key has another partition. */
-    private boolean hasUnorderedRow(int newest, OptionalInt actual) {
+    private boolean hasUnorderedRow(int newest, OptionalInt actual, List<Integer> badRows) {
         return actual.isPresent()
                 ? !history.inputs.isAcknowledged(actual.getAsInt())
-                : copies.keySet().stream()
+                : badRows.stream()
                         .anyMatch(bad -> keyOf(bad) == keyOf(newest)
                                 && history.periodOfInput(bad) == history.periodOfInput(newest));
     }
@@ -163,6 +171,6 @@ final class KeyedRows {
     }
 
     private int keyOf(int index) {
-        return index % rule.keys();
+        return rule.keys().numberOf(index);
     }
 }

@@ -8,30 +8,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.history.History;
-import scripts.lib.crashtest.history.NewestRecords;
-import scripts.lib.crashtest.input.TemplateInput;
+import scripts.lib.crashtest.history.InputKeys;
 import scripts.lib.crashtest.story.Conclusion;
 import scripts.lib.crashtest.story.Mechanism;
 import scripts.lib.crashtest.story.Story;
 
 /** Checks that each key of a keyed table held its newest record whenever the application had caught up. */
-record KeyedTableCheck(History history, int keys) {
-    /** With this many keys for each partition, some are certain to share one. */
-    private static final int SUGGESTED_KEYS_FACTOR = 4;
+public record KeyedTableCheck(History history, InputKeys keys) {
+    public static final Conclusion OVERWRITTEN = new Conclusion(
+            "The older record stayed in its key's row. Handle the records of one key in order, or let the write"
+                    + " compare a version, such as the offset.",
+            Mechanism.OVERWRITTEN);
 
     static List<Finding> check(History history) {
-        return history.isKeyed()
-                ? new KeyedTableCheck(history, history.header.keys().orElseThrow()).report()
-                : List.of();
+        return history.isKeyed() ? new KeyedTableCheck(history, history.keys()).report() : List.of();
     }
 
     private List<Finding> report() {
         KeyedRows table = new KeyedRows(history);
-        List<Finding> findings = new ArrayList<>(describeCoverage(table));
+        List<Finding> findings = new ArrayList<>(new KeyedCoverage(history, table).describe());
         findings.add(new Finding.Field("staleRows", table.wrong.size()));
         if (table.wrong.isEmpty()) {
             findings.add(new Finding.Caveat(
@@ -47,58 +45,34 @@ record KeyedTableCheck(History history, int keys) {
         long wrongKeys =
                 table.wrong.keySet().stream().map(this::keyOf).distinct().count();
         findings.add(new Finding.Failure(
-                "The sink keeps one row for each key, but " + wrongKeys + " of " + Quantity.of(keys, "key")
+                "The sink keeps one row for each key, but " + wrongKeys + " of " + Quantity.of(keys.count, "key")
                         + " lacked the newest record after the application had caught up.",
                 examples.keySet()));
+        IdCopies copies = new IdCopies(history);
         for (KeyedRows.WrongRow row : examples.values()) {
             findings.add(new Finding.RowNote(row.period(), row.actual().isPresent() ? "stale row" : "missing row"));
-            findings.add(explain(row));
+            if (!isToldElsewhere(row, copies)) {
+                findings.add(explain(row));
+            }
         }
         return findings;
     }
 
-    private List<Finding> describeCoverage(KeyedRows table) {
-        List<Finding> findings = new ArrayList<>();
-        table.uninspected.stream()
-                .findFirst()
-                .map(history.periods()::get)
-                .ifPresent(period -> findings.add(new Finding.Doubt("The table couldn't be checked after '"
-                        + period.title() + "', because a fault was still active or the test was suspended.")));
-        if (table.hasSeveralRowsOfOneKey) {
-            findings.add(new Finding.Doubt(
-                    "After a fault, the sink had several rows for one key, so it is unknown which one counts."
-                            + " Make the key unique, and use one sink for all instances."));
+    /** The check of the IDs tells the story of a lost record, and a cell tells that of its own record. */
+    private boolean isToldElsewhere(KeyedRows.WrongRow row, IdCopies copies) {
+        if (row.problem() == KeyedRows.Problem.LOST) {
+            return row.newest() < history.drainedInputs() && copies.copies(row.newest()) == 0;
         }
-
-        findings.add(new Finding.Untested(
-                "Duplicates in the sink, and the loss of a record that a later one of its key has replaced. A"
-                        + " keyed table hides both."));
-        long partitions = IntStream.range(0, keys)
-                .filter(history.inputs::has)
-                .mapToObj(history.inputs::partition)
-                .distinct()
-                .count();
-        if (partitions == keys && !history.hasHttpInput()) {
-            findings.add(new Finding.Untested(
-                    "A commit that passes another key's unfinished record, because no two keys share a partition. Use"
-                            + " --keys "
-                            + SUGGESTED_KEYS_FACTOR * keys + "."));
-        }
-        if (keys > NewestRecords.MAX_KEY_DISTANCE) {
-            findings.add(new Finding.Untested(
-                    "A late write of an old record, because the records of a key are too far apart. Use --keys 12."));
-        }
-        return findings;
+        return row.actual().stream()
+                .anyMatch(older ->
+                        history.exemptions.hasOwnStory(older) && history.periodOfInput(older).number == row.period());
     }
 
-    /** A lost record also gets the story of its own calls and commits, from the check of the IDs. */
     private Finding explain(KeyedRows.WrongRow row) {
         String newest = describe(row.newest());
         String actual = row.actual().isPresent() ? describe(row.actual().getAsInt()) : "no row";
         String state = "The sink had " + actual + " for " + keyOf(row.newest()) + ", instead of " + newest + ".";
         String appeared = "The newest record, " + newest + ", appeared in the sink.";
-        String advice =
-                "Handle the records of one key in order, or let the write compare a version, such as the offset.";
 
         return switch (row.problem()) {
             case LOST -> new Finding.Cause(row.period(), state + " That record never arrived.");
@@ -107,7 +81,7 @@ record KeyedTableCheck(History history, int keys) {
                         row,
                         state,
                         List.of(appeared, "A late write of the older " + actual + " replaced it."),
-                        new Conclusion(advice, Mechanism.OVERWRITTEN));
+                        OVERWRITTEN);
             case DELETED ->
                 tell(
                         row,
@@ -145,6 +119,6 @@ record KeyedTableCheck(History history, int keys) {
     }
 
     private String keyOf(int index) {
-        return TemplateInput.keyName(index, keys);
+        return keys.nameOf(index);
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,8 +14,8 @@ import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.InputKeys;
 import scripts.lib.crashtest.history.OutputRoles;
-import scripts.lib.crashtest.input.TemplateInput;
 
 /** Checks the order of the output within each key. Repeating a run of records is allowed. */
 public final class OrderCheck {
@@ -28,7 +29,7 @@ public final class OrderCheck {
     private record Place(String name, String key) {}
 
     private static final class Sequence {
-        final BitSet seen = new BitSet();
+        int records;
         int newest = -1;
         int last = -1;
         int lastPeriod;
@@ -37,7 +38,8 @@ public final class OrderCheck {
     private final Misplaced misplaced = new Misplaced(new HashSet<>(), new HashSet<>());
 
     private final History history;
-    private final int keys;
+    private final InputKeys keys;
+    private final Map<String, BitSet> seenByPlace = new HashMap<>();
     private final Map<Place, Sequence> sequences = new LinkedHashMap<>();
     private final Set<Integer> periods = new TreeSet<>();
     private final List<Finding> findings = new ArrayList<>();
@@ -46,7 +48,7 @@ public final class OrderCheck {
 
     private OrderCheck(History history) {
         this.history = history;
-        keys = history.header.keys().orElseThrow();
+        keys = history.keys();
         TopicOutput.forEach(history, (record, period) -> {
             if (history.roles.of(record.topic()) != OutputRoles.Role.DEAD_LETTERS
                     || history.roles.wasUsedWithoutFault(record.topic())) {
@@ -87,10 +89,12 @@ public final class OrderCheck {
             return;
         }
 
-        Place place = new Place(name, TemplateInput.keyName(index, keys));
+        Place place = new Place(name, keys.nameOf(index));
         Sequence sequence = sequences.computeIfAbsent(place, unused -> new Sequence());
-        if (!sequence.seen.get(index / keys)) {
-            sequence.seen.set(index / keys);
+        BitSet seen = seenByPlace.computeIfAbsent(name, unused -> new BitSet());
+        if (!seen.get(index)) {
+            seen.set(index);
+            sequence.records++;
             checked++;
             if (index < sequence.newest && late++ == 0) {
                 findings.add(new Finding.Cause(
@@ -159,7 +163,7 @@ public final class OrderCheck {
                 "In " + stale.get(0).name + ", " + stale.get(0).key + " ends with ID " + id(first.last)
                         + ", although ID " + id(first.newest) + " is newer."));
         findings.add(new Finding.Failure(
-                stale.stream().map(Place::key).distinct().count() + " of " + Quantity.of(keys, "key")
+                stale.stream().map(Place::key).distinct().count() + " of " + Quantity.of(keys.count, "key")
                         + " ended with an old record.",
                 stale.stream().map(place -> sequences.get(place).lastPeriod).collect(Collectors.toSet())));
     }
@@ -187,7 +191,7 @@ public final class OrderCheck {
                             + " sink for all instances, or remove --keys."));
         } else if (history.isComplete()
                 && history.header.compare() != Compare.FINAL_VALUES
-                && sequences.values().stream().noneMatch(sequence -> sequence.seen.cardinality() > 1)) {
+                && sequences.values().stream().noneMatch(sequence -> sequence.records > 1)) {
             findings.add(
                     new Finding.Doubt("The order couldn't be checked, because no key has two output records with an ID."
                             + (history.header.sink()

@@ -53,7 +53,7 @@ record RowStories(History history, IdCopies copies) {
     }
 
     Finding ofLoss(Period period, int index, MissingRecords.Kind kind) {
-        String fate = "was lost" + placeOf(index);
+        String fate = "was lost" + placeOf(index) + describeRow(index);
         if (kind == MissingRecords.Kind.PARTIAL) {
             String topics = history.header.outputs().stream()
                     .filter(topic -> history.roles.of(topic) == OutputRoles.Role.DESTINATION)
@@ -62,11 +62,21 @@ record RowStories(History history, IdCopies copies) {
                     ? "is in the sink, but not in " + topics
                     : "is in " + topics + ", but not in the sink";
         }
-        return tell(
-                period,
-                index,
-                fate,
-                diagnosis -> kind == MissingRecords.Kind.LOST_BY_KAFKA ? LOST_BY_KAFKA : diagnosis.ofLoss());
+        return tell(period, index, fate, diagnosis -> switch (kind) {
+            case LOST_BY_KAFKA -> LOST_BY_KAFKA;
+            case NEVER_STORED, REMOVED_FROM_SINK ->
+                new ReplacedRows(history).explain(index).orElseGet(diagnosis::ofLoss);
+            default -> diagnosis.ofLoss();
+        });
+    }
+
+    private String describeRow(int lost) {
+        KeyedRows.WrongRow row = history.isKeyed() ? new KeyedRows(history).wrong.get(lost) : null;
+        if (row == null || row.actual().isEmpty()) {
+            return "";
+        }
+        return ", so the row of " + history.keys().nameOf(lost) + " kept ID "
+                + history.inputs.id(row.actual().getAsInt());
     }
 
     private String placeOf(int index) {

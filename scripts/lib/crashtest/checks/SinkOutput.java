@@ -1,6 +1,9 @@
 package scripts.lib.crashtest.checks;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjIntConsumer;
 import scripts.lib.crashtest.history.Entry;
@@ -11,7 +14,20 @@ import scripts.lib.crashtest.history.History;
  * it has flushed. A command that asks the application itself prints nothing then, and often still succeeds.
  */
 public final class SinkOutput {
+    /** @param remaining the lines of the last result that counts, each with a change of 0 */
+    record Lines(Set<Entry.SinkChange> remaining, boolean hasRemovals) {}
+
     private SinkOutput() {}
+
+    static Lines lines(History history) {
+        Map<Entry.SinkChange, Integer> copies = new HashMap<>();
+        forEach(
+                history,
+                (line, period) -> copies.merge(
+                        new Entry.SinkChange(0, line.input(), line.key(), line.text()), line.change(), Integer::sum));
+        boolean hasRemovals = copies.values().removeIf(count -> count <= 0);
+        return new Lines(copies.keySet(), hasRemovals);
+    }
 
     /** Visits the changes in their order, each with its period. */
     public static void forEach(History history, ObjIntConsumer<Entry.SinkChange> visitor) {

@@ -29,7 +29,7 @@ public record RecoveryProbe(Stage stage) {
             return false;
         }
 
-        int end = first + RECORDS;
+        int end = first + stage.feeder.roomFor(RECORDS);
         stage.record(new Evidence.AfterRecovery(first, end, stage.pacing.isUnlimited()));
         stage.feeder.feedMore(RECORDS);
         stage.drain();

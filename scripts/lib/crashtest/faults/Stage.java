@@ -13,6 +13,7 @@ import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.InputTopics;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Instances;
+import scripts.lib.crashtest.app.KeyUpdates;
 import scripts.lib.crashtest.app.KeyedSink;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.app.RunState;
@@ -43,6 +44,7 @@ public final class Stage {
     public final InputPacing pacing;
     public final AppWaits waits;
     public final KeyedSink keyedSink;
+    public final KeyUpdates keyUpdates;
 
     private final RunningApp app;
     private final AppDrain drain;
@@ -55,6 +57,7 @@ public final class Stage {
         this.messages = messages;
         waits = new AppWaits(app);
         keyedSink = drain.keyedSink;
+        keyUpdates = new KeyUpdates(app, keyedSink);
 
         RunState state = app.state();
         plan = state.plan;

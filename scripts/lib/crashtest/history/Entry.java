@@ -78,6 +78,14 @@ public interface Entry {
     @Op("caught-up")
     record CaughtUp(int inputs, boolean excused) implements Entry {}
 
+    /** On purpose, a record gets the key of an earlier one, and may replace it before the sink has been read. */
+    @Op("same-key")
+    record SameKey(int input, int earlier) implements Entry {}
+
+    /** A fault fed fewer records at once than usual, because they would have replaced each other in a keyed table. */
+    @Op("short-burst")
+    record ShortBurst(int wanted, int fed) implements Entry {}
+
     /** The test itself didn't run for this long, as when the machine is suspended. */
     @Op("suspended")
     record Suspended(long durationMs) implements Entry {}

@@ -33,6 +33,7 @@ public final class History {
     private final List<Period> periods = new ArrayList<>();
     private final boolean hasHttpInput;
     private final boolean isKeyed;
+    private final Optional<InputKeys> keys;
     private int drainedInputs;
 
     /** Throws IllegalArgumentException unless the entries start with a header of a known format. */
@@ -52,6 +53,9 @@ public final class History {
         if (header.format() != Entry.Header.FORMAT) {
             throw new IllegalArgumentException("it has format " + header.format() + ", which needs a newer kraft-lab");
         }
+
+        keys = header.keys().map(InputKeys::new);
+        keys.ifPresent(known -> all(Entry.SameKey.class).forEach(known::add));
 
         roles = knownRoles.orElseGet(() -> new OutputRoles(header));
         if (knownRoles.isEmpty()) {
@@ -152,6 +156,11 @@ public final class History {
 
     public boolean isMirrored() {
         return has(Entry.Mirrored.class);
+    }
+
+    /** The run must have had --keys. */
+    public InputKeys keys() {
+        return keys.orElseThrow();
     }
 
     /** Returns true if the sink keeps only the newest record of each key. */

@@ -1,26 +1,31 @@
 package scripts.lib.crashtest.history;
 
+import java.util.BitSet;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The rule for a table with one row for each key. The records get their keys in turn, and the newest one wins.
+ * The rule for a table with one row for each key: the newest record of each key wins.
  *
  * @param isBad a bad record, such as a tombstone, may do anything to its key's row
  * @param isOptional such a record needn't be stored, as when it went to a dead-letter topic
  */
-public record NewestRecords(int keys, IntPredicate isBad, IntPredicate isOptional) {
-    /** The table of calls feeds at most this many records to reach the next one of a key. */
-    public static final int MAX_KEY_DISTANCE = 256;
-
+public record NewestRecords(InputKeys keys, IntPredicate isBad, IntPredicate isOptional) {
     /** Returns the records that the table should hold after this many, but doesn't. */
     public int[] missingFrom(IntPredicate isInTable, int fed) {
-        return IntStream.range(Math.max(0, fed - keys), fed)
-                .flatMap(newest -> IntStream.iterate(newest, index -> index >= 0, index -> index - keys)
-                        .takeWhile(isInTable.or(isBad).negate())
-                        .filter(isOptional.negate())
-                        .findFirst()
-                        .stream())
-                .toArray();
+        IntStream.Builder missing = IntStream.builder();
+        BitSet decided = new BitSet();
+        int undecided = keys.count;
+        for (int index = fed - 1; index >= 0 && undecided > 0; index--) {
+            boolean isRight = isInTable.test(index) || isBad.test(index);
+            if (!decided.get(keys.numberOf(index)) && (isRight || !isOptional.test(index))) {
+                decided.set(keys.numberOf(index));
+                undecided--;
+                if (!isRight) {
+                    missing.add(index);
+                }
+            }
+        }
+        return missing.build().toArray();
     }
 }

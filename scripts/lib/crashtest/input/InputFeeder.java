@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.RunClock;
@@ -33,6 +32,21 @@ public final class InputFeeder {
         }
     }
 
+    /** Keeps the input from growing beyond a number of records, which may change at any time. */
+    public interface Gate {
+        Gate OPEN = () -> Integer.MAX_VALUE;
+
+        int limit();
+
+        /** The paced input may have a lower limit than the records that are fed at once. */
+        default int pacedLimit() {
+            return limit();
+        }
+
+        /** Is called if the limit has shortened a fault's burst. */
+        default void onShortBurst(int wanted, int fed) {}
+    }
+
     private final InputRecords records;
     private final InputTable inputs;
     private final InputChannel channel;
@@ -42,7 +56,7 @@ public final class InputFeeder {
 
     private volatile boolean isSuspended;
     private volatile boolean isAtGate;
-    private IntSupplier gate = () -> Integer.MAX_VALUE;
+    private Gate gate = Gate.OPEN;
     private long tickedAtNanos;
 
     /** The fraction of a record that is still due. */
@@ -71,7 +85,7 @@ public final class InputFeeder {
         double elapsedSeconds =
                 Math.min(MAX_BURST_SECONDS, clock.since(tickedAtNanos).toNanos() / 1e9);
         tickedAtNanos = clock.nanoTime();
-        int allowed = gate.getAsInt();
+        int allowed = gate.pacedLimit();
         isAtGate = count() >= allowed && willFeedMore();
         if (isSuspended || channel.isBusy()) {
             credit = 0;
@@ -90,9 +104,18 @@ public final class InputFeeder {
         credit = due % 1;
     }
 
-    /** Feeds records at once, as far as the current pace's limit allows. */
+    /** Feeds a fault's records at once, as far as the gate and the current pace's limit allow. */
     public synchronized void feedBurst(int records) {
-        feedUpTo(Math.min(count() + records, pace.limit));
+        int allowed = roomFor(records);
+        if (allowed < records) {
+            gate.onShortBurst(records, allowed);
+        }
+        feedUpTo(Math.min(count() + allowed, pace.limit));
+    }
+
+    /** Returns how many of these records the gate would let through now. */
+    public synchronized int roomFor(int records) {
+        return Math.max(0, Math.min(records, gate.limit() - count()));
     }
 
     /** Feeds a burst in one transaction, and returns its size. */
@@ -106,12 +129,11 @@ public final class InputFeeder {
         pace = newPace;
     }
 
-    /** Keeps the paced input from growing beyond the supplied number of records. Bursts aren't limited. */
-    public synchronized void limitBy(IntSupplier allowedRecords) {
-        gate = allowedRecords;
+    public synchronized void limitBy(Gate newGate) {
+        gate = newGate;
     }
 
-    /** Returns true while only that limit holds the input back. */
+    /** Returns true while only the gate holds the input back. */
     public boolean isAtGate() {
         return isAtGate;
     }
@@ -121,9 +143,9 @@ public final class InputFeeder {
         isSuspended = isInterrupted;
     }
 
-    /** Feeds records at once. An input file may have fewer left. */
+    /** Feeds records at once, as far as the gate allows. An input file may have fewer left. */
     public synchronized void feedMore(int count) {
-        feedUpTo(count() + count);
+        feedUpTo(count() + roomFor(count));
     }
 
     public void pause() {
@@ -135,7 +157,7 @@ public final class InputFeeder {
         return count() < pace.limit;
     }
 
-    /** Feeds records at once, until the input has the given number of them or there are no more. */
+    /** Feeds records at once, regardless of the gate, until the input has this many or there are no more. */
     public synchronized void feedUpTo(int end) {
         while (count() < Math.min(end, records.limit())) {
             channel.send(count(), clock.now().toEpochMilli());

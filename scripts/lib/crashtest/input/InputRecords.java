@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.InputKeys;
 
 /**
  * The records that an application gets, in order. A record's index is its position in that order. A scenario can
@@ -41,6 +42,11 @@ public abstract class InputRecords {
     /** Call this before the record is fed. */
     public void replace(int index, AppRecord record) {
         replacements.put(index, record);
+    }
+
+    /** Returns the keys of --keys, if the records have them. */
+    public Optional<InputKeys> keys() {
+        return Optional.empty();
     }
 
     /** Returns an ID that several records share, if there is one. */

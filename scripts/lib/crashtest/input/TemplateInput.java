@@ -3,6 +3,7 @@ package scripts.lib.crashtest.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -10,6 +11,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.crashtest.history.InputKeys;
 
 /** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
 public final class TemplateInput extends InputRecords {
@@ -27,8 +29,8 @@ public final class TemplateInput extends InputRecords {
     private volatile long firstId = ThreadLocalRandom.current().nextLong(LOWEST_ID, ID_LIMIT);
     private volatile int issued;
 
-    /** The number of keys that the records get in turn, or 0 if they keep the keys of their templates. */
-    private int keys;
+    /** Is empty if the records keep the keys of their templates. */
+    private Optional<InputKeys> keys = Optional.empty();
 
     public TemplateInput(List<AppRecord> templates) {
         this.templates = templates;
@@ -61,17 +63,18 @@ public final class TemplateInput extends InputRecords {
                 .allMatch(template -> Template.hasId(new AppRecord(null, template.value(), template.headers())))) {
             throw new Cli.Exit(Cli.USAGE, "--keys replaces the records' keys, so each value must contain {id}.");
         }
-        keys = keyCount;
+        keys = Optional.of(new InputKeys(keyCount));
     }
 
-    public static String keyName(int index, int keyCount) {
-        return "key-" + index % keyCount;
+    @Override
+    public Optional<InputKeys> keys() {
+        return keys;
     }
 
     /** If the keys repeat, the ID is in the value. Other numbers there, such as a time, may look like one. */
     @Override
     public int sourceOf(AppRecord output, RecordId location) {
-        if (keys == 0 || !location.equals(RecordId.KEY) || output.value() == null) {
+        if (keys.isEmpty() || !location.equals(RecordId.KEY) || output.value() == null) {
             return super.sourceOf(output, location);
         }
         return sourcesIn(output.value()).findFirst().orElseGet(() -> super.sourceOf(output, location));
@@ -97,7 +100,7 @@ public final class TemplateInput extends InputRecords {
         issued = Math.max(issued, index + 1);
 
         AppRecord record = Template.withId(templates.get(index % templates.size()), id(index));
-        return keys == 0 ? record : Template.withKey(record, keyName(index, keys));
+        return keys.map(known -> Template.withKey(record, known.nameOf(index))).orElse(record);
     }
 
     @Override

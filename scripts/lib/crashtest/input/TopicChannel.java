@@ -210,6 +210,10 @@ public final class TopicChannel implements InputChannel {
         return needed;
     }
 
+    public int partitionOf(int index) {
+        return plan.isHttp() ? 0 : choosePartition(index, plan.records().get(index));
+    }
+
     public int partitionCount() {
         return partitionCount;
     }

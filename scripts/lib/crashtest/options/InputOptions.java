@@ -137,7 +137,7 @@ public final class InputOptions {
         if (url == null) {
             planned.add(new InputPlan.Topic(first.name(), records::get, first.schemaFor(records::get, first.size())));
             for (InputSource joined : sources.subList(1, sources.size())) {
-                planned.add(joined.joinWith(records, location, Optional.ofNullable(keys), remarks::add));
+                planned.add(joined.joinWith(records, location, remarks::add));
             }
         }
 

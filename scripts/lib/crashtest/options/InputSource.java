@@ -128,13 +128,14 @@ final class InputSource {
     }
 
     /** Returns a further input topic, whose records have the same IDs as those of the first. */
-    InputPlan.Topic joinWith(InputRecords first, RecordId location, Optional<Integer> keys, Consumer<String> remarks) {
+    InputPlan.Topic joinWith(InputRecords first, RecordId location, Consumer<String> remarks) {
         InputFile read = read(remarks);
         IntFunction<AppRecord> records;
         if (areTemplates(read)) {
             records = index -> {
                 AppRecord record = Template.withId(read.records().get(index % size), first.id(index));
-                return keys.map(count -> Template.withKey(record, TemplateInput.keyName(index, count)))
+                return first.keys()
+                        .map(keys -> Template.withKey(record, keys.nameOf(index)))
                         .orElse(record);
             };
         } else {

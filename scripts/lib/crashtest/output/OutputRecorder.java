@@ -52,8 +52,8 @@ public final class OutputRecorder {
     private final Set<String> notes = new HashSet<>();
     private boolean isMirrored;
 
-    /** For a keyed table, these records have been in the sink, or a later record of their key has. */
-    private final BitSet reachedKeyedTable = new BitSet();
+    /** For a keyed table, this is the newest record of each key that has been in the sink. */
+    private final Map<Integer, Integer> newestRows = new HashMap<>();
 
     private boolean isKeyed;
     private long addedSinkLines;
@@ -256,13 +256,12 @@ public final class OutputRecorder {
 
     private void followKeys() {
         if (isKeyed) {
-            int keys = rules.header.keys().orElseThrow();
-            sinkRows().stream().forEach(row -> {
-                for (int index = row; index >= 0 && !reachedKeyedTable.get(index); index -= keys) {
-                    reachedKeyedTable.set(index);
-                }
-            });
+            sinkRows().stream().forEach(row -> newestRows.merge(keyOf(row), row, Math::max));
         }
+    }
+
+    private int keyOf(int inputIndex) {
+        return input.keys().orElseThrow().numberOf(inputIndex);
     }
 
     /** Returns the valid input records in the latest result of the output command. */
@@ -273,7 +272,7 @@ public final class OutputRecorder {
     }
 
     private boolean hasReachedSink(int inputIndex) {
-        return inSink.get(inputIndex) || reachedKeyedTable.get(inputIndex);
+        return inSink.get(inputIndex) || (isKeyed && newestRows.getOrDefault(keyOf(inputIndex), -1) >= inputIndex);
     }
 
     /** No result of the output command can come between the test and the entry. */

@@ -33,7 +33,8 @@ public record CrashResult(
         Remarks remarks,
         Map<String, Object> details,
         Optional<String> repeatCommand) {
-    public record Rules(Compare compare, Guarantee guarantee) {}
+    /** @param hidesDuplicates true if the counts lack the duplicates in the sink, because it is a keyed table */
+    public record Rules(Compare compare, Guarantee guarantee, boolean hidesDuplicates) {}
 
     public record Tally(long total, List<String> examples) {}
 

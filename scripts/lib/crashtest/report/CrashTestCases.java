@@ -64,12 +64,15 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
                 notes()));
     }
 
-    private static String describeCounts(CrashResult.Row row) {
+    private String describeCounts(CrashResult.Row row) {
         if (row.counts().isEmpty()) {
             return "";
         }
+
+        long duplicates = row.counts().get(Differences.Kind.DUPLICATED);
+        boolean isUnchecked = ResultTexts.isUnchecked(result.rules(), Differences.Kind.DUPLICATED, duplicates);
         return Quantity.of(row.counts().get(Differences.Kind.LOST)) + " lost, "
-                + Quantity.of(row.counts().get(Differences.Kind.DUPLICATED)) + " duplicated, "
+                + (isUnchecked ? "duplicates unchecked, " : Quantity.of(duplicates) + " duplicated, ")
                 + Quantity.of(row.counts().get(Differences.Kind.WRONG)) + " wrong. ";
     }
 

@@ -47,7 +47,7 @@ public final class ResultBuilder {
         return new CrashResult(
                 judgement.result(),
                 judgement.lastLine(),
-                new CrashResult.Rules(history.header.compare(), history.header.guarantee()),
+                new CrashResult.Rules(history.header.compare(), history.header.guarantee(), history.isKeyed()),
                 history.last(Entry.End.class).map(Entry.End::inputs).orElse(history.inputs.count()),
                 byKind((found, kind) -> new CrashResult.Tally(found.total(kind), found.examples(kind))),
                 rows(),

@@ -27,6 +27,8 @@ public final class ResultJson {
             Differences.Kind.WRONG,
             "firstWrong");
 
+    private static final String DUPLICATES_CHECKED = "duplicatesChecked";
+
     private ResultJson() {}
 
     public static EventFields write(CrashResult result) {
@@ -38,6 +40,9 @@ public final class ResultJson {
                 .with("input", result.inputs());
         result.differences().forEach((kind, tally) -> json.with(EnumWords.of(kind), tally.total()));
         result.differences().forEach((kind, tally) -> json.with(EXAMPLE_FIELDS.get(kind), tally.examples()));
+        if (result.rules().hidesDuplicates()) {
+            json.with(DUPLICATES_CHECKED, false);
+        }
         json.with("faults", result.rows().stream().map(ResultJson::write).toList())
                 .with(
                         "causes",
@@ -108,7 +113,10 @@ public final class ResultJson {
         return new CrashResult(
                 Verdict.Result.ofWord(json.text("verdict")),
                 String.valueOf(json.value("text")),
-                new CrashResult.Rules(constant(Compare.class, json.text("compare")), guaranteeOf(json)),
+                new CrashResult.Rules(
+                        constant(Compare.class, json.text("compare")),
+                        guaranteeOf(json),
+                        Boolean.FALSE.equals(json.value(DUPLICATES_CHECKED))),
                 json.whole("input", 0),
                 differences,
                 json.objects("faults").stream().map(ResultJson::readRow).toList(),

@@ -43,9 +43,13 @@ record ResultScreen(CrashResult result, int width) {
     private List<String> tables() {
         List<String> paragraphs = new ArrayList<>();
         if (!result.rows().isEmpty()) {
-            List<List<String>> rows = ResultTexts.table(result);
+            boolean isPiped = width == TerminalWidth.NO_LIMIT;
+            List<List<String>> rows = isPiped ? ResultTexts.tableOfNumbers(result) : ResultTexts.table(result);
             int noteColumn = rows.get(0).indexOf(ResultTexts.NOTE_HEADING);
             paragraphs.add(table(rows, column -> column == 0 || column == noteColumn));
+            if (isPiped && result.rules().hidesDuplicates()) {
+                paragraphs.add("Duplicates in the sink weren't checked, so DUPLICATED doesn't include them.");
+            }
             ResultTexts.describeOutputs(result).map(this::wrap).ifPresent(paragraphs::add);
         }
         for (Section section : result.sections()) {

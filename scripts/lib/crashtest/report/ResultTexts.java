@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
@@ -19,6 +20,8 @@ import scripts.lib.crashtest.history.Compare;
 /** The tables and sentences that the terminal and the HTML report have in common. Most texts aren't escaped. */
 public final class ResultTexts {
     static final String NOTE_HEADING = "NOTE";
+
+    private static final String UNCHECKED = "unchecked";
 
     private ResultTexts() {}
 
@@ -55,6 +58,21 @@ public final class ResultTexts {
 
     /** Returns the headings, followed by one row for each fault. */
     static List<List<String>> table(CrashResult result) {
+        return table(
+                result, (kind, count) -> isUnchecked(result.rules(), kind, count) ? UNCHECKED : Quantity.of(count));
+    }
+
+    /** Programs expect numbers in the columns, so a sentence must say if duplicates weren't checked. */
+    static List<List<String>> tableOfNumbers(CrashResult result) {
+        return table(result, (kind, count) -> Quantity.of(count));
+    }
+
+    /** The duplicates in a topic are counted even beside a keyed table. */
+    static boolean isUnchecked(CrashResult.Rules rules, Kind kind, long count) {
+        return kind == Kind.DUPLICATED && count == 0 && rules.hidesDuplicates();
+    }
+
+    private static List<List<String>> table(CrashResult result, BiFunction<Kind, Long, String> format) {
         Map<Kind, String> columns = columns(result.rules().compare());
 
         List<List<String>> rows = new ArrayList<>();
@@ -62,7 +80,7 @@ public final class ResultTexts {
         for (CrashResult.Row fault : result.rows()) {
             Stream<String> counts = columns.keySet().stream()
                     .map(kind -> Optional.ofNullable(fault.counts().get(kind))
-                            .map(Quantity::of)
+                            .map(count -> format.apply(kind, count))
                             .orElse("-"));
             rows.add(row(fault.title(), counts, outcome(fault), fault.note()));
         }
@@ -88,16 +106,18 @@ public final class ResultTexts {
         if (result.rows().isEmpty()) {
             return "done";
         }
-        return describe(
-                result.rows().get(result.rows().size() - 1), result.rules().compare());
+        return describe(result.rows().get(result.rows().size() - 1), result.rules());
     }
 
-    static String describe(CrashResult.Row fault, Compare compare) {
+    static String describe(CrashResult.Row fault, CrashResult.Rules rules) {
         List<String> parts = new ArrayList<>();
-        columns(compare).forEach((kind, heading) -> {
+        columns(rules.compare()).forEach((kind, heading) -> {
             if (fault.counts().containsKey(kind)) {
-                parts.add(heading.toLowerCase(Locale.ROOT) + " "
-                        + Quantity.of(fault.counts().get(kind)));
+                long count = fault.counts().get(kind);
+                parts.add(
+                        isUnchecked(rules, kind, count)
+                                ? "duplicates " + UNCHECKED
+                                : heading.toLowerCase(Locale.ROOT) + " " + Quantity.of(count));
             }
         });
 

@@ -89,10 +89,16 @@ final class Baseline {
         long halfwayNanos = stage.clock.nanoTime();
         stage.waits.within(ExperimentCluster.PATIENCE, () -> stage.feeder.count() >= end);
         Duration feeding = Duration.between(start, stage.clock.now());
-        stage.keyedSink.recognize();
+
+        // The records that probe the sink say nothing about the speed, so their time doesn't count.
+        Optional<Instant> caughtUpAt = Optional.empty();
+        if (stage.keyUpdates.awaitSignOfKeyedTable()) {
+            caughtUpAt = Optional.of(stage.clock.now());
+            stage.keyUpdates.recognizeKeyedTable();
+        }
         stage.drain();
-        Duration processing =
-                Duration.between(start, stage.progress.lastOutputAt().orElseGet(stage.clock::now));
+        Duration processing = Duration.between(
+                start, caughtUpAt.or(stage.progress::lastOutputAt).orElseGet(stage.clock::now));
 
         // The input of a keyed table waits for the application anyway.
         stage.pacing.onBaselineDrained(end - first, feeding, output.isKeyed() ? feeding : processing);
@@ -149,7 +155,7 @@ final class Baseline {
     }
 
     private String suggest() {
-        if (stage.keyedSink.isPossible()) {
+        if (stage.keyUpdates.mayBeKeyedTable()) {
             return "The sink has at most one row for each key, but not every record replaced its key's row. A table"
                     + " can be checked by key only if each record does.";
         }

@@ -335,8 +335,8 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private void finishPeriod() throws Exception {
         awaitCaughtUp(null);
         drain.drain();
-        if (app.progress().output.isKeyed()) {
-            drain.keyedSink.feedBurst();
+        if (app.progress().output.isKeyed() && !isLastingFaultActive()) {
+            stage.keyUpdates.feedBurst();
             drain.drain();
         }
         if (!isLastingFaultActive()) {

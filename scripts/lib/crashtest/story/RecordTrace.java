@@ -13,8 +13,10 @@ import scripts.lib.crashtest.story.TraceEvent.Arrival;
 import scripts.lib.crashtest.story.TraceEvent.Attempt;
 import scripts.lib.crashtest.story.TraceEvent.Boundary;
 import scripts.lib.crashtest.story.TraceEvent.Delivery;
+import scripts.lib.crashtest.story.TraceEvent.Ending;
 import scripts.lib.crashtest.story.TraceEvent.GaveUp;
 import scripts.lib.crashtest.story.TraceEvent.Restart;
+import scripts.lib.crashtest.story.TraceEvent.Sigterm;
 
 /**
  * Everything that a history shows about one input record, in its order. Only the record of a cell has usual calls, and
@@ -104,6 +106,31 @@ public record RecordTrace(
                                 .anyMatch(later -> later.instance() == hit.instance()
                                         && later.usual().equals(hit.usual())
                                         && later.outcome().reachedServer));
+    }
+
+    /**
+     * Returns true if a call that was meant to keep failing no longer occupied the application when SIGTERM or the
+     * rebalance came. Either the process ended after its last failure, or it finished the record without the call.
+     */
+    public boolean hasLeftFailingCall() {
+        return hit().filter(this::hasLeft).isPresent();
+    }
+
+    private boolean hasLeft(Attempt hit) {
+        Predicate<TraceEvent> isAttempt =
+                event -> event instanceof Attempt attempt && attempt.name().equals(hit.name());
+        RecordTrace during = before(event -> event instanceof Sigterm || event == Boundary.FAULT_END);
+        RecordTrace sinceFailure = during.after(isAttempt);
+        RecordTrace rest = part(events.subList(during.events.size() - sinceFailure.events.size(), events.size()));
+
+        // A process that exits just before SIGTERM is restarted only after it.
+        boolean hasEnded = sinceFailure.has(Restart.class)
+                || rest.before(Boundary.FAULT_END::equals)
+                        .all(Restart.class)
+                        .anyMatch(restart -> restart.ending() == Ending.EXITED);
+        boolean needsCall = rest.events.stream().anyMatch(isAttempt) || ambiguousCalls.contains(hit.name());
+        boolean wasRetrying = during.afterHit().events.stream().anyMatch(isAttempt) && !sinceFailure.isCommitted();
+        return hasEnded || !(needsCall || wasRetrying);
     }
 
     /** Returns true if another instance got the record while the fault lasted. */

@@ -64,4 +64,9 @@ record LiveTopics(Admin admin, List<String> names, TopicChannel channel, AppOffs
     public int recordsToCoverPartitions(int end) {
         return channel.recordsToCoverPartitions(end);
     }
+
+    @Override
+    public int partitionOf(int index) {
+        return channel.partitionOf(index);
+    }
 }

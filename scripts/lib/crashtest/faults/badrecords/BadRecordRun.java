@@ -1,6 +1,8 @@
 package scripts.lib.crashtest.faults.badrecords;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,8 @@ final class BadRecordRun {
     private final InputProgress progress;
     private final InputTable inputs;
 
+    private volatile OptionalInt fed = OptionalInt.empty();
+
     BadRecordRun(Stage stage) {
         this.stage = stage;
         progress = stage.progress;
@@ -36,11 +40,13 @@ final class BadRecordRun {
         // A repeated event is valid, so a stop at it is a failure like any other. With --max-stall, every stop is.
         boolean mayStop =
                 kind != BadRecordKind.REPEATED && stage.plan.limits().maxStall().isEmpty();
-        try (Hook excuse = stage.excuses.excuseWhile(() -> mayStop)) {
-            int exitsBefore = stage.instances.exits();
-            stage.feeder.feedBurst(NEIGHBORS);
-            OptionalInt fed = stage.feeder.feedAltered(index -> kind.alter(stage.plan.records(), index));
-            stage.feeder.feedBurst(NEIGHBORS);
+        int exitsBefore = stage.instances.exits();
+        try (Hook excuse = stage.excuses.excuseWhile(() -> mayStop && fed.isPresent())) {
+            stage.keyedSink.withRoomForBurst(() -> {
+                stage.feeder.feedBurst(countRecordsBefore());
+                fed = stage.feeder.feedAltered(index -> kind.alter(stage.plan.records(), index));
+                stage.feeder.feedBurst(NEIGHBORS);
+            });
             if (fed.isEmpty()) {
                 stage.record(new Entry.Missed("the input file had too few records"));
                 return;
@@ -52,6 +58,29 @@ final class BadRecordRun {
                 movePast(bad);
             }
         }
+    }
+
+    /**
+     * A keyed table takes only one record of each key. The bad one then goes where it has the most neighbors on both
+     * sides, first in its own partition and then in all.
+     */
+    private int countRecordsBefore() {
+        int first = progress.fed();
+        int room = stage.feeder.roomFor(2 * NEIGHBORS + 1);
+        if (room > 2 * NEIGHBORS) {
+            return NEIGHBORS;
+        }
+
+        List<Integer> partitions = IntStream.range(first, first + room)
+                .mapToObj(stage.topics::partitionOf)
+                .toList();
+        Comparator<Integer> byOwnPartition = Comparator.comparing(position -> Math.min(
+                Collections.frequency(partitions.subList(0, position), partitions.get(position)),
+                Collections.frequency(partitions.subList(position + 1, room), partitions.get(position))));
+        return IntStream.range(0, room)
+                .boxed()
+                .max(byOwnPartition.thenComparing(position -> -Math.abs(position - room / 2)))
+                .orElse(0);
     }
 
     private boolean hasStopped(int bad, int exitsBefore) throws Exception {

@@ -39,10 +39,7 @@ public final class HungCall {
         try (Hook suspension = stage.excuses.suspendLimit();
                 Hook hook = stage.calls.intercept(trap)) {
             if (stage.waits.withinWorkingTime(stage.timeouts.triggerTimeout(), hit::isDone)) {
-                // In a keyed table, later records would repair the row of the record that hangs.
-                if (!stage.progress.output.isKeyed()) {
-                    stage.feeder.feedBurst(LATER_RECORDS);
-                }
+                stage.feeder.feedBurst(LATER_RECORDS);
                 awaitRecovery(stage, hit.join(), first);
             } else {
                 stage.record(new Entry.Missed("the application made no further call to " + server.name()));

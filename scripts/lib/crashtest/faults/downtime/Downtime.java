@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.faults.Stage;
@@ -37,12 +38,13 @@ final class Downtime {
     }
 
     /** Each commit marker takes an offset. Nothing is aborted, because read_uncommitted would deliver those records. */
-    static void feedTransactions(Stage stage) {
-        int fed = 0;
+    static void feedTransactions(Stage stage) throws Exception {
+        AtomicInteger fed = new AtomicInteger();
         for (int number = 0; number < TRANSACTIONS; number++) {
-            fed += stage.feeder.feedTransaction(RECORDS_PER_TRANSACTION);
+            stage.keyedSink.withRoomForBurst(
+                    () -> fed.addAndGet(stage.feeder.feedTransaction(RECORDS_PER_TRANSACTION)));
         }
-        if (fed == 0) {
+        if (fed.get() == 0) {
             stage.record(new Entry.Missed("the input file had too few records"));
         }
     }
@@ -75,12 +77,13 @@ final class Downtime {
     }
 
     private static void whileStopped(Stage stage, FaultTask change) throws Exception {
-        for (Instance instance : stage.instances.wanted()) {
-            instance.stop();
-            instance.shortenTimeouts(true);
-        }
-
-        change.run();
+        stage.keyedSink.withRoomForBurst(() -> {
+            for (Instance instance : stage.instances.wanted()) {
+                instance.stop();
+                instance.shortenTimeouts(true);
+            }
+            change.run();
+        });
         for (Instance instance : stage.instances.wanted()) {
             stage.restartAfterStop(instance);
         }

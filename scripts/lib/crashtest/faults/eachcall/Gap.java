@@ -12,6 +12,7 @@ enum Gap {
     KEEPS_ORDER(false, "Kafka's clients keep their requests in order."),
     ONE_AT_A_TIME(false, "The application began no other record while the call was held."),
     HELD_BACK(false, "The later records got no output until the held call was done."),
+    NO_LONGER_FAILING(false, "The application had exited, or had done without the call, before the stop or rebalance."),
     NO_RESPONSE(false, "The call has no response."),
     NO_GROUP(false, "The application doesn't share its input through a consumer group."),
     ONE_INSTANCE(true, "This needs a second instance. Add --instances 2."),

@@ -33,11 +33,16 @@ abstract class HeldCall extends Trial {
     static final class Pause extends HeldCall {
         private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(15);
 
+        /** In a keyed table, the key's next record comes even if no other instance has stored the held one. */
+        private final boolean updatesSameKey;
+
         private int joinsBefore;
         private int totalJoinsBefore;
+        private boolean isTakenOver;
 
-        Pause(Stage stage, SingleRecords records) {
+        Pause(Stage stage, SingleRecords records, boolean updatesSameKey) {
             super(stage, records);
+            this.updatesSameKey = updatesSameKey;
         }
 
         @Override
@@ -46,7 +51,8 @@ abstract class HeldCall extends Trial {
             totalJoinsBefore = totalJoins();
             joinsBefore = hit.caller().joins();
             try {
-                return awaitTakeover(hit) ? Optional.empty() : Optional.of(Gap.NO_TAKEOVER);
+                isTakenOver = awaitTakeover(hit);
+                return isTakenOver ? Optional.empty() : Optional.of(Gap.NO_TAKEOVER);
             } finally {
                 release();
                 hit.caller().resume();
@@ -57,29 +63,51 @@ abstract class HeldCall extends Trial {
             return stage.instances.all().stream().mapToInt(Instance::joins).sum();
         }
 
-        /** If the other instance waits for the paused one's lock, that lock is the application's protection. */
         private boolean awaitTakeover(Hit hit) throws Exception {
             boolean isExpired =
                     stage.plan.header().shortTimeouts() && hit.caller().expireSessions();
-            int distance = records.distanceToSameKey(hit.input()).orElse(0);
-            stage.feeder.feedMore(distance);
+            Duration timeout = isExpired ? TAKEOVER_TIMEOUT : TAKEOVER_TIMEOUT.plus(stage.traffic.sessionTimeout());
+            if (!stage.progress.output.isKeyed()) {
+                int distance = records.distanceToSameKey(hit.input()).orElse(0);
+                stage.feeder.feedMore(distance);
+                return awaitOtherInstance(hit, hit.input() + distance, timeout);
+            }
 
+            // The key's next record would hide a loss, so it comes only after the held one has been seen.
+            if (!updatesSameKey && !awaitOtherInstance(hit, hit.input(), timeout)) {
+                return false;
+            }
+            if (!updatesSameKey && !stage.progress.output.isSettled(hit.input())) {
+                // The other instance is waiting for a lock.
+                return true;
+            }
+            records.feedUpdateOf(hit.input());
+            return awaitOtherInstance(hit, hit.input() + 1, timeout);
+        }
+
+        /** If the other instance waits for the paused one's lock, that lock is the application's protection. */
+        private boolean awaitOtherInstance(Hit hit, int last, Duration timeout) throws Exception {
             InputProgress progress = stage.progress;
             BooleanSupplier isBlocked = () -> hit.trap().isOtherCallBlocked(LOCK_WAIT);
             BooleanSupplier isStored = () -> !progress.output.tracksIds()
-                    || (progress.output.isSettled(hit.input()) && progress.output.isSettled(hit.input() + distance));
-            boolean isTakenOver = stage.waits.within(
-                    isExpired ? TAKEOVER_TIMEOUT : TAKEOVER_TIMEOUT.plus(stage.traffic.sessionTimeout()),
+                    || (progress.output.isSettled(hit.input()) && progress.output.isSettled(last));
+            boolean isHandled = stage.waits.within(
+                    timeout,
                     () -> isBlocked.getAsBoolean()
                             || (totalJoins() > totalJoinsBefore
                                     && records.isCommitted(hit.input())
-                                    && records.isCommitted(hit.input() + distance)));
+                                    && records.isCommitted(last)));
 
             // A background thread, such as the poller of an outbox, may still have to do its part.
-            return isTakenOver
+            return isHandled
                     && records.awaitOutput(
                             stage.plan.limits().outputDelay(),
                             () -> isBlocked.getAsBoolean() || isStored.getAsBoolean());
+        }
+
+        @Override
+        List<KeyUpdate> furtherTrials() {
+            return isTakenOver ? List.of() : List.of(KeyUpdate.AFTER_HIT);
         }
 
         @Override
@@ -130,6 +158,11 @@ abstract class HeldCall extends Trial {
             return isCrashed;
         }
 
+        @Override
+        List<KeyUpdate> furtherTrials() {
+            return List.of(KeyUpdate.AFTER_HIT);
+        }
+
         private Optional<Gap> awaitOvertaking(Hit hit) throws Exception {
             int ownRequests = hit.trap().waitingRequests();
             BooleanSupplier hasOutput = feedLaterRecords(hit.input());
@@ -152,9 +185,7 @@ abstract class HeldCall extends Trial {
         private BooleanSupplier feedLaterRecords(int held) {
             InputProgress progress = stage.progress;
             if (progress.output.isKeyed()) {
-                int keys = stage.plan.header().keys().orElseThrow();
-                BooleanSupplier hasOthers = records.feed(keys - 1);
-                return updatesSameKey ? records.feed(1) : hasOthers;
+                return updatesSameKey ? records.feedUpdateOf(held) : records.feed(MAX_FURTHER_RECORDS);
             }
 
             int usual = progress.hasRequests || !records.hasSpare(FURTHER_RECORDS) ? 1 : FURTHER_RECORDS;

@@ -13,7 +13,7 @@ import scripts.lib.crashtest.history.Evidence;
 abstract class LastingFailure extends Trial {
     private static final Treatment ERROR_OR_RESET = new Treatment.Fail(() -> Treatment.Plain.DISCARD);
 
-    private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
+    private static final Duration SHORT_RETRY_WAIT = Duration.ofSeconds(1);
 
     private volatile boolean hasRetried;
     private volatile boolean isOver;
@@ -37,8 +37,10 @@ abstract class LastingFailure extends Trial {
         return ERROR_OR_RESET;
     }
 
-    void awaitRetry() throws Exception {
-        stage.waits.within(RETRY_WAIT, () -> hasRetried);
+    /** An application that has committed the record may never retry, so it gets less time. */
+    void awaitRetry(Hit hit, Duration timeout) throws Exception {
+        stage.waits.within(SHORT_RETRY_WAIT, () -> hasRetried);
+        stage.waits.within(timeout.minus(SHORT_RETRY_WAIT), () -> hasRetried || records.isCommitted(hit.input()));
     }
 
     @Override
@@ -54,7 +56,7 @@ abstract class LastingFailure extends Trial {
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
             try (Hook excuse = stage.excuses.excuseWhile(() -> true)) {
-                awaitRetry();
+                awaitRetry(hit, SHORT_RETRY_WAIT);
                 stage.record(new Evidence.Sigterm(hit.caller().number()));
                 hit.caller().stop();
             }
@@ -68,6 +70,12 @@ abstract class LastingFailure extends Trial {
 
     /** Another instance leaves, so that the caller gets the partition of the failing record back. */
     static final class Rebalance extends LastingFailure {
+        /**
+         * The caller learns of a rebalance only with its next heartbeat. If that begins directly after a failure, the
+         * caller is most likely to be in its backoff, and not between the backoff and the next attempt.
+         */
+        private static final Duration RETRY_WAIT = Duration.ofSeconds(5);
+
         Rebalance(Stage stage, SingleRecords records) {
             super(stage, records);
         }
@@ -81,7 +89,7 @@ abstract class LastingFailure extends Trial {
             int joins = hit.caller().joins();
 
             try (Hook excuse = stage.excuses.excuseWhile(() -> true)) {
-                awaitRetry();
+                awaitRetry(hit, RETRY_WAIT);
                 other.retire();
                 awaitRejoin(hit.caller(), joins);
             }

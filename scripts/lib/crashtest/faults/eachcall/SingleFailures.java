@@ -117,17 +117,23 @@ final class SingleFailures {
         @Override
         Optional<Gap> follow(Hit hit) throws Exception {
             if (updatesSameKey) {
-                records.feed(stage.plan.header().keys().orElseThrow());
+                records.feedUpdateOf(hit.input());
                 stage.waits.watchFor(stage.plan.limits().outputDelay());
             }
             stage.waits.within(records.handlingTime(), () -> records.isCommitted(hit.input()));
             stage.waits.watchFor(SingleRecords.QUIET_TIME);
             return isImpossible ? Optional.of(Gap.NO_ERROR) : Optional.empty();
         }
+
+        @Override
+        List<KeyUpdate> furtherTrials() {
+            return isImpossible ? List.of() : List.of(KeyUpdate.IN_SAME_BATCH, KeyUpdate.AFTER_HIT);
+        }
     }
 
     static final class LostResponse extends Trial {
         private volatile boolean isLost;
+        private volatile boolean goesToKafka;
 
         LostResponse(Stage stage, SingleRecords records) {
             super(stage, records);
@@ -135,6 +141,7 @@ final class SingleFailures {
 
         @Override
         public Treatment onHit(Call call) {
+            goesToKafka = call.genericName().goesToKafka();
             return new Treatment.LoseResponse(() -> isLost = true);
         }
 
@@ -143,6 +150,24 @@ final class SingleFailures {
             return stage.waits.within(records.handlingTime(), () -> isLost)
                     ? Optional.empty()
                     : Optional.of(Gap.NO_RESPONSE);
+        }
+
+        @Override
+        List<KeyUpdate> furtherTrials() {
+            return isLost ? List.of(KeyUpdate.IN_SAME_BATCH) : List.of();
+        }
+
+        /**
+         * Kafka has handled the request, so nothing shows yet that the client has connected again. Until it has, it
+         * can't commit at a shutdown, which would hide a wrong commit from the next cell.
+         */
+        @Override
+        void recover(Hit hit) throws Exception {
+            records.settle();
+            if (goesToKafka && records.hasSpare(TableRun.RESERVED_RECORDS)) {
+                records.feed(1);
+                records.settle();
+            }
         }
     }
 }

@@ -13,7 +13,6 @@ import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.history.NewestRecords;
 import scripts.lib.crashtest.input.InputRecords;
 
 /** Feeds records one at a time, and waits until the application is done with them. */
@@ -22,6 +21,9 @@ final class SingleRecords {
 
     /** A nudge, and the one that a drain may add, take this many records. */
     private static final int RECORDS_FOR_NUDGES = 48;
+
+    /** A cell feeds at most this many records to reach the next one of a key. */
+    private static final int MAX_KEY_DISTANCE = 256;
 
     private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
     private static final Duration MIN_COMMIT_WAIT = Duration.ofSeconds(3);
@@ -51,11 +53,16 @@ final class SingleRecords {
 
     /** Returns an empty sequence for the record that will be fed next. */
     CallSequence nextSequence() {
+        return nextSequence(1);
+    }
+
+    /** @param batchSize the calls for the other records of this batch don't belong to the sequence */
+    CallSequence nextSequence(int batchSize) {
         int index = progress.fed();
         return new CallSequence(background, records.id(index), call -> {
             List<Integer> inputs = new ArrayList<>(call.inputs());
             records.sourcesIn(call.content().getBytes(ISO_8859_1))
-                    .filter(input -> input <= index)
+                    .filter(input -> input < index + batchSize)
                     .forEach(inputs::add);
             return !inputs.isEmpty() && !inputs.contains(index);
         });
@@ -83,10 +90,33 @@ final class SingleRecords {
                 : progress.output.size() > sizeBefore;
     }
 
+    /** Feeds the next record of a key in a keyed table. Returns a test of whether it has reached the output. */
+    BooleanSupplier feedUpdateOf(int earlier) {
+        int index = progress.fed();
+        stage.keyUpdates.feedUpdatesOf(earlier, 1);
+        return () -> progress.output.isSettled(index);
+    }
+
+    /** Feeds records into a keyed table until the next one shares its partition with another key, if any key does. */
+    void advanceToSharedPartition() throws Exception {
+        int first = progress.fed();
+        List<Integer> partitions = IntStream.range(first, first + stage.feeder.roomFor(MAX_KEY_DISTANCE))
+                .mapToObj(stage.topics::partitionOf)
+                .toList();
+        int skipped = IntStream.range(0, partitions.size())
+                .filter(position -> partitions.lastIndexOf(partitions.get(position)) > position)
+                .findFirst()
+                .orElse(0);
+        if (skipped > 0) {
+            feed(skipped);
+            settle();
+        }
+    }
+
     /** Returns how many records follow this one, up to and including the next one with its key. */
     OptionalInt distanceToSameKey(int index) {
         byte[] key = records.get(index).key();
-        return IntStream.rangeClosed(1, NewestRecords.MAX_KEY_DISTANCE)
+        return IntStream.rangeClosed(1, MAX_KEY_DISTANCE)
                 .takeWhile(distance -> key != null && hasSpare(distance))
                 .filter(distance ->
                         Arrays.equals(key, records.get(index + distance).key()))

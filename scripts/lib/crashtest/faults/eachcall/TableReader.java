@@ -111,7 +111,7 @@ final class TableReader {
                         .toList());
     }
 
-    /** A keyed table has two records in some cells, of which the more telling one is shown. */
+    /** A keyed table has several records in some cells, of which the most telling one is shown. */
     private CallTable.Cell cell(int number, CallFault fault) {
         Optional<TestedCell> tested = cells.keySet().stream()
                 .filter(cell -> cell.number() == number && cell.fault() == fault)

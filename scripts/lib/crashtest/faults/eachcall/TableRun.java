@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.RecoveryProbe;
@@ -19,6 +20,7 @@ import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.EnumWords;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.Period;
 
 /** Learns the calls for one record, and then tests the selected cells, with a new record for each. */
@@ -220,12 +222,21 @@ final class TableRun {
     private void test(CallFault fault, Point point) throws Exception {
         int input = 0;
         for (int attempt = 0; attempt < ATTEMPTS && records.hasSpare(1); attempt++) {
+            if (fault == CallFault.OVERTAKEN && stage.progress.output.isKeyed()) {
+                records.advanceToSharedPartition();
+            }
+
             input = stage.progress.fed();
-            if (tryHit(fault, point, false)) {
+            Trial trial = newTrial(fault, KeyUpdate.NONE);
+            if (tryHit(trial, new Cell(fault, point), KeyUpdate.NONE)) {
                 hasHit = true;
                 showFailure(point, input);
                 probeRecovery(fault, input);
-                repeatWithSameKey(fault, point);
+                if (stage.progress.output.isKeyed() && !point.genericName().goesToKafka()) {
+                    for (KeyUpdate update : trial.furtherTrials()) {
+                        repeatWithSameKey(new Cell(fault, point), update);
+                    }
+                }
                 return;
             }
         }
@@ -235,13 +246,29 @@ final class TableRun {
     }
 
     /** In a keyed table, a cell first looks for a loss. Then it lets the next record of the key pass a late write. */
-    private void repeatWithSameKey(CallFault fault, Point point) throws Exception {
-        boolean delaysWrite = (fault == CallFault.ERROR || fault == CallFault.OVERTAKEN)
-                && !point.genericName().goesToKafka();
-        int input = stage.progress.fed();
-        if (stage.progress.output.isKeyed() && delaysWrite && tryHit(fault, point, true)) {
-            showFailure(point, input);
+    private void repeatWithSameKey(Cell cell, KeyUpdate update) throws Exception {
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            int input = stage.progress.fed();
+            if (tryHit(newTrial(cell.fault, update), cell, update)) {
+                showFailure(cell.point, input);
+            }
+            if (update != KeyUpdate.IN_SAME_BATCH || !wasFetchedWithoutNextRecord(input)) {
+                return;
+            }
         }
+        stage.note("Two updates of one key didn't reach the application in one batch for " + cell.fault.heading()
+                + " at call " + numberOf(cell.point) + ", so their order after that fault wasn't tested.");
+    }
+
+    /** On a busy machine, the input's producer may send a record before it has got the next one. */
+    private boolean wasFetchedWithoutNextRecord(int input) {
+        InputTable inputs = stage.progress.inputs;
+        return stage.history()
+                .anyMatch(
+                        Evidence.Delivery.class,
+                        fetched ->
+                                new TopicPartition(fetched.topic(), fetched.partition()).equals(inputs.partition(input))
+                                        && fetched.last() == inputs.offset(input));
     }
 
     /** A new process has no damage from the fault, and it would also hide the damage from an earlier cell. */
@@ -269,23 +296,28 @@ final class TableRun {
     }
 
     /** Returns false if the application didn't make the call for this record. */
-    private boolean tryHit(CallFault fault, Point point, boolean updatesSameKey) throws Exception {
+    private boolean tryHit(Trial trial, Cell cell, KeyUpdate update) throws Exception {
         int input = stage.progress.fed();
-        Trial trial = newTrial(fault, updatesSameKey);
-        Trap trap = new Trap(records.nextSequence(), point, trial, stage.clock);
+        Point point = cell.point;
+        boolean isPair = update == KeyUpdate.IN_SAME_BATCH;
+        Trap trap = new Trap(records.nextSequence(isPair ? 2 : 1), point, trial, stage.clock);
 
         recorder.beginCell(trap);
         try (Hook hook = stage.calls.intercept(recorder)) {
             Optional<Trial.Hit> hit;
             try {
-                records.feed(1);
+                if (isPair) {
+                    stage.keyUpdates.feedPair();
+                } else {
+                    records.feed(1);
+                }
                 stage.waits.within(stage.timeouts.patience(), () -> trap.hasFired() || records.isCommitted(input));
                 stage.waits.within(records.handlingTime(), trap::hasFired);
                 hit = trap.disarm()
                         .map(call -> new Trial.Hit(
                                 input, numberOf(point), survey.belongsToPoller(point), trial.callerOf(call), trap));
                 if (hit.isPresent()) {
-                    follow(trial, hit.get(), fault, point);
+                    follow(trial, hit.get(), cell.fault, point);
                 }
             } finally {
                 trap.remove();
@@ -325,14 +357,15 @@ final class TableRun {
         }
     }
 
-    private Trial newTrial(CallFault fault, boolean updatesSameKey) {
+    private Trial newTrial(CallFault fault, KeyUpdate update) {
+        boolean updatesSameKey = update == KeyUpdate.AFTER_HIT;
         return switch (fault) {
             case CRASH -> new SingleFailures.Crash(stage, records);
             case ERROR -> new SingleFailures.TemporaryError(stage, records, updatesSameKey);
             case LOST_RESPONSE -> new SingleFailures.LostResponse(stage, records);
             case STOP -> new LastingFailure.Stop(stage, records);
             case REBALANCE -> new LastingFailure.Rebalance(stage, records);
-            case PAUSE -> new HeldCall.Pause(stage, records);
+            case PAUSE -> new HeldCall.Pause(stage, records, updatesSameKey);
             case OVERTAKEN -> new HeldCall.Overtaken(stage, records, updatesSameKey);
         };
     }

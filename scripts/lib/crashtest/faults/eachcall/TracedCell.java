@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.checks.KeyedTableCheck;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.OutputRoles;
@@ -32,6 +33,11 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         }
         if (tested.fault() == CallFault.OVERTAKEN && trace.has(TraceEvent.GaveUp.class) && !isLost()) {
             return Optional.of(Gap.GAVE_UP);
+        }
+
+        boolean keepsFailing = tested.fault() == CallFault.STOP || tested.fault() == CallFault.REBALANCE;
+        if (keepsFailing && fate == Fate.ONCE && tested.gap().isEmpty() && trace.hasLeftFailingCall()) {
+            return Optional.of(Gap.NO_LONGER_FAILING);
         }
 
         boolean lacksTakeover = tested.fault() == CallFault.PAUSE && !trace.wasTakenOver();
@@ -78,7 +84,7 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         List<UsualCall> writes = trace.usualCalls().stream()
                 .filter(call -> call.mayWrite() && !call.name().goesToKafka())
                 .toList();
-        if (history.header.sink() && writes.size() == 1) {
+        if (history.header.sink() && !history.isKeyed() && writes.size() == 1) {
             return List.of();
         }
         return writes.stream()
@@ -126,6 +132,7 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         Conclusion conclusion = switch (fate) {
             case LOST, PARTIAL -> diagnosis.ofLoss();
             case DUPLICATED -> diagnosis.ofDuplicate();
+            case REORDERED -> history.isKeyed() ? KeyedTableCheck.OVERWRITTEN : Conclusion.NONE;
             default -> Conclusion.NONE;
         };
 

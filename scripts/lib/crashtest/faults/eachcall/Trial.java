@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.faults.eachcall;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import scripts.lib.crashtest.app.AppTimeouts;
 import scripts.lib.crashtest.app.Instance;
@@ -25,6 +26,11 @@ abstract class Trial implements Trap.Action {
 
     /** Completes the fault while the trap is still in place. Returns the reason if it couldn't have its full effect. */
     abstract Optional<Gap> follow(Hit hit) throws Exception;
+
+    /** Returns the further trials that a cell needs for a keyed table, once this one has ended. */
+    List<KeyUpdate> furtherTrials() {
+        return List.of();
+    }
 
     /** Lets go of a held call. This is called however the trial ends. */
     void release() {}

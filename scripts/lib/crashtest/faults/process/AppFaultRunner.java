@@ -150,7 +150,7 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
 
     /** @param fraction says how far the application should be with the work between two commits */
     private void awaitBusyMoment(Instance instance, double fraction) throws Exception {
-        stage.pacing.feedBurst(BURST_INPUT);
+        feedBurst();
         Optional<Duration> gap = instance.commitGap().filter(time -> time.compareTo(MAX_AIMED_GAP) < 0);
         if (gap.isPresent()
                 && instance.awaitMomentBetweenCommits(
@@ -158,8 +158,12 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
             return;
         }
 
-        stage.pacing.feedBurst(BURST_INPUT);
+        feedBurst();
         stage.clock.sleep(Duration.ofMillis((long) (fraction * BURST_WINDOW.toMillis())));
+    }
+
+    private void feedBurst() throws Exception {
+        stage.keyedSink.withRoomForBurst(() -> stage.pacing.feedBurst(BURST_INPUT));
     }
 
     /**
@@ -213,15 +217,28 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
         } finally {
             instance.resume();
         }
+
+        // Further input could repair the rows that the instance overwrites now.
+        if (duration.isEmpty() && hasOtherInstance(instance)) {
+            stage.keyedSink.inspect();
+        }
     }
 
     /** The paused instance should wake up after another one has processed its records. */
     private void outlastSession(Instance paused) throws Exception {
         int fedBefore = stage.feeder.count();
+        int firstUnhandled = stage.progress.handledPrefix();
         boolean isExpired = stage.plan.header().shortTimeouts() && paused.expireSessions();
         stage.waits.watchFor(isExpired ? MIN_PAUSE : MIN_PAUSE.plus(stage.traffic.sessionTimeout()));
-        if (stage.instances.all().stream().anyMatch(other -> other.number() != paused.number() && other.isWanted())) {
+        if (hasOtherInstance(paused)) {
             stage.waits.within(TAKEOVER_TIMEOUT, () -> stage.progress.committedPrefix() > fedBefore);
+            if (stage.progress.output.isKeyed()) {
+                stage.keyUpdates.overtake(firstUnhandled);
+            }
         }
+    }
+
+    private boolean hasOtherInstance(Instance instance) {
+        return stage.instances.wanted().stream().anyMatch(other -> other.number() != instance.number());
     }
 }

@@ -18,6 +18,8 @@ class KeyedTableCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         '' | feed 2; sink d; look | PASS: Every key held * 4 input records despite 1 fault. *one row for each key*
+        exactly-once | feed 1; sink c; look | INCOMPLETE*hides duplicates*--compare final-values*--setup*
+        exactly-once | feed 1; look | FAIL*
         '' | feed 2; sink d; sink a; sink d; look | PASS*
         '' | feed 1; look; sink c | PASS*
         '' | feed 1; look / feed 1; sink d; look | FAIL*1 of 1 key lacked the newest record*
@@ -45,7 +47,7 @@ class KeyedTableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        feed 1; look | 1 | *had ID b (offset 1) for key-0, instead of ID c (offset 2). That record never arrived.*
+        feed 1; look | 1 | *ID c was lost (offset 2 of in-0), so the row of key-0 kept ID b.*
         feed 1; sink c; sink b; look | 0 | *A late write of the older ID b (offset 1) replaced it.*
         feed 2; sink c; look | 0 | *Either the older record was written last, or the newest one was lost.*
         feed 1; sink c; sink; look | 0 | *had no row for key-0*The row disappeared.*
@@ -53,7 +55,8 @@ class KeyedTableCheckTest {
     void theStoryNamesBothRecords(String script, long lost, String expected) {
         Judgement judgement = judge("", script);
 
-        FindingAssertions.assertFindings(expected, KeyedTableCheck.check(judgement.history), Finding.Cause.class);
+        FindingAssertions.assertFindings(
+                expected, List.copyOf(judgement.all(Finding.Cause.class)), Finding.Cause.class);
         assertEquals(lost, judgement.differences().orElseThrow().total(Differences.Kind.LOST));
     }
 
@@ -67,12 +70,25 @@ class KeyedTableCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         feed 2; sink d | true
+        feed 2; sink c; sink d | false
         feed 1; look; feed 1; sink d | false
         feed 1; abort | false
         feed 2; bad c; sink d; look | false
         """)
-    void aReplacedRecordHasArrivedUnlessAnInspectionMissedIt(String script, boolean expected) {
-        assertEquals(expected, new KeyedRows(judge("", script).history).hasArrived(2));
+    void aRecordIsOnlyReplacedIfItWasNeitherSeenNorMissed(String script, boolean expected) {
+        assertEquals(expected, new KeyedRows(judge("", script).history).wasReplacedUnseen(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        feed 2; sink d; look | true
+        feed 2; same-key d c; sink d; look | false
+        feed 2; sink c; sink d; look | false
+        """)
+    void aFaultIsNotTestedIfItsRecordsWereReplacedUnseen(String script, boolean isListed) {
+        String untested = judge("", script).all(Finding.Untested.class).toString();
+
+        assertEquals(isListed, untested.contains("A loss in 'Fault 1'"), untested);
     }
 
     @Test
@@ -84,7 +100,7 @@ class KeyedTableCheckTest {
                 .map(text -> text.replaceFirst(".*(--keys \\d+).*", "$1"))
                 .toList();
 
-        assertEquals(List.of("--keys 4"), advice);
+        assertEquals(List.of("--keys 12"), advice);
     }
 
     @Test

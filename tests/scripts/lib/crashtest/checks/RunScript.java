@@ -123,6 +123,7 @@ public final class RunScript {
             case "delete" -> new Entry.SinkChange(-1, index(rest), Optional.empty(), rest);
             case "evicted" -> new Entry.Eviction(1, 5_000);
             case "keyed" -> new Entry.KeyedTable(inputs);
+            case "same-key" -> new Entry.SameKey(index(words[0]), index(words[1]));
             case "look" -> new Entry.CaughtUp(inputs, rest.equals("excused"));
             case "suspended" -> new Entry.Suspended(60_000);
             case "restart" -> new Evidence.Restart(Map.of("in-0", Long.valueOf(rest)));

@@ -77,6 +77,7 @@ public final class FaultScript {
             case "limit" -> List.of(new PointLimit(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
             case "gave-up" -> List.of(new Evidence.GaveUp(index(words[1]), 1, 2_000));
             case "dump" -> List.of(new Evidence.CallSite(1, optional(words, 1)));
+            case "sigterm" -> List.of(new Evidence.Sigterm(1));
             case "kill" -> restart("crashed");
             case "exit" -> restart("exited");
             case "repeat" -> List.of(new FedBadRecord(index(words[1]) + 1, Optional.of(index(words[1]))));

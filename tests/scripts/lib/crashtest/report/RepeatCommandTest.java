@@ -99,7 +99,7 @@ class RepeatCommandTest {
         return new CrashResult(
                 Verdict.Result.FAIL,
                 "FAIL",
-                new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE),
+                new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE, false),
                 0,
                 Map.of(),
                 List.of(),

@@ -38,7 +38,7 @@ class ResultScreenTest {
         CrashResult result = new CrashResult(
                 Verdict.Result.FAIL,
                 "FAIL: A record was lost.",
-                new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE),
+                new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE, false),
                 0,
                 Map.of(),
                 List.of(row),

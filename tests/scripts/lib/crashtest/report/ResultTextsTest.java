@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences.Kind;
 import scripts.lib.crashtest.history.Compare;
 
@@ -23,6 +24,6 @@ class ResultTextsTest {
         var times = new CrashResult.Times(Instant.EPOCH, List.of(), Optional.of(Instant.EPOCH), recoveryMs);
         var row = new CrashResult.Row(
                 "Crash", Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(times), counts, note);
-        return ResultTexts.describe(row, Compare.IDS);
+        return ResultTexts.describe(row, new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE, false));
     }
 }

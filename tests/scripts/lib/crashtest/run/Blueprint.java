@@ -127,7 +127,7 @@ record Blueprint(
     }
 
     /** A single thread looks at its timer only between two batches. */
-    private boolean mayDropRecords() {
+    boolean mayDropRecords() {
         boolean commitsEarly = commitPosition <= outputPosition() && !(hasOneThread() && commitTimerMs > 0);
         return onError == OnError.IGNORE || commitsEarly;
     }

@@ -14,6 +14,7 @@ import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.input.InputPlan;
 import scripts.lib.crashtest.input.InputRecords;
+import scripts.lib.crashtest.input.TemplateInput;
 import support.Inputs;
 
 /** Describes a simulated application. A test changes the fields that matter to it. */
@@ -107,6 +108,9 @@ final class Design {
     /** If this is present, the sink has one row for each key, and chooses between its record and a written one. */
     Optional<BinaryOperator<Integer>> upsert = Optional.empty();
 
+    /** The output command prints how many records each key has stored, instead of its newest ID. */
+    boolean printsTotals;
+
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;
@@ -127,6 +131,18 @@ final class Design {
 
     /** Kafka has lost this many output records at the end. */
     int lostByKafka;
+
+    static Design ofKeyedTable(int keys, BinaryOperator<Integer> upsert) {
+        TemplateInput input = Inputs.generated("{id}");
+        input.spreadOver(keys);
+
+        Design design = new Design();
+        design.input = input;
+        design.keys = Optional.of(keys);
+        design.isSink = true;
+        design.upsert = Optional.of(upsert);
+        return design;
+    }
 
     List<String> outputTopics() {
         if (isSink && deadLettersAfterErrors) {

@@ -7,15 +7,18 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Treatment;
@@ -24,6 +27,7 @@ import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.run.Blueprint.OnError;
 import scripts.lib.crashtest.run.Blueprint.Operation;
 import scripts.lib.crashtest.run.Blueprint.Threads;
+import scripts.lib.faults.wire.WireRequest;
 
 /** Runs a blueprint through the real hooks, and notes what happens to each record. */
 final class GeneratedService implements ServiceLogic {
@@ -44,6 +48,7 @@ final class GeneratedService implements ServiceLogic {
     private final Deque<Integer> fetched = new ArrayDeque<>();
     private final List<Job> jobs = new ArrayList<>();
     private final BitSet committable = new BitSet();
+    private final Set<Integer> fetchedPartitions = new HashSet<>();
     private long[] positions;
     private CompletableFuture<Void> lastCommit;
     private Optional<String> ending;
@@ -53,6 +58,8 @@ final class GeneratedService implements ServiceLogic {
     private int generation;
     private int joins;
     private boolean isDamaged;
+    private TableFlaw flaw = TableFlaw.NONE;
+    private int starts;
 
     GeneratedService(
             int instance, Blueprint blueprint, SimulatedService.Surroundings world, Map<Integer, RecordFacts> facts) {
@@ -63,8 +70,15 @@ final class GeneratedService implements ServiceLogic {
         proxy = world.state().calls;
     }
 
+    GeneratedService with(TableFlaw tableFlaw) {
+        flaw = tableFlaw;
+        return this;
+    }
+
     @Override
     public void start() {
+        starts++;
+        fetchedPartitions.clear();
         if (!jobs.isEmpty() && ending.isPresent() && nowMs < endsAtMs) {
             jobs.forEach(job -> job.note(record -> record.wasKilledAfterTimeout |= record.hasTimedOut));
         }
@@ -143,29 +157,43 @@ final class GeneratedService implements ServiceLogic {
         return IntStream.range(0, PARTITIONS).filter(partition -> world.group().isOwner(instance, partition));
     }
 
-    private static int indexAt(int partition, long offset) {
-        return (int) offset * PARTITIONS + partition;
+    private int indexAt(int partition, long offset) {
+        return world.kafka().indexAt(partition, offset);
     }
 
     private void fetch() {
-        for (int partition = 0; partition < PARTITIONS; partition++) {
-            while (indexAt(partition, positions[partition])
-                            < world.kafka().inputs.count()
-                    && world.group().isOwner(instance, partition)) {
-                long offset = positions[partition]++;
-                int index = indexAt(partition, offset);
-                world.history()
-                        .accept(new Evidence.Delivery(instance, SimulatedKafka.INPUT, partition, offset, offset));
-                facts.putIfAbsent(index, new RecordFacts());
-                facts.get(index).isRevisited = facts.entrySet().stream()
-                        .anyMatch(other -> other.getKey() > index && other.getValue().disturbance != null);
-                facts.get(index).isFetchedAfterLaterFault =
-                        facts.get(index).isRevisited || facts.get(index).precedesDisturbedCommit;
-                facts.get(index).wasTakenOver |= facts.get(index).isHeld;
-                fetched.add(index);
-                committable.set(index, blueprint.commitPosition() == 0 && !blueprint.hasOneThread());
+        for (int partition : ownPartitions().toArray()) {
+            List<Integer> records = new ArrayList<>();
+            while (positions[partition] < world.kafka().endOffset(partition)) {
+                records.add(deliver(partition, positions[partition]++));
             }
+            if (records.isEmpty()) {
+                continue;
+            }
+
+            world.history()
+                    .accept(new Evidence.Delivery(
+                            instance,
+                            SimulatedKafka.INPUT,
+                            partition,
+                            positions[partition] - records.size(),
+                            positions[partition] - 1));
+            boolean isFirstAfterRestart = starts > 1 && fetchedPartitions.add(partition);
+            List<Integer> selected = flaw.select(records, world.state().plan.records()::isAltered, isFirstAfterRestart);
+            fetched.addAll(selected);
+            records.stream().filter(index -> !selected.contains(index)).forEach(committable::set);
         }
+    }
+
+    private int deliver(int partition, long offset) {
+        int index = indexAt(partition, offset);
+        RecordFacts record = facts.computeIfAbsent(index, unused -> new RecordFacts());
+        record.isRevisited = IntStream.range(index + 1, world.kafka().inputs.count())
+                .anyMatch(later -> facts.containsKey(later) && facts.get(later).disturbance != null);
+        record.isFetchedAfterLaterFault = record.isRevisited || record.precedesDisturbedCommit;
+        record.wasTakenOver |= record.isHeld;
+        committable.set(index, blueprint.commitPosition() == 0 && !blueprint.hasOneThread());
+        return index;
     }
 
     /** A failed commit is repeated at the next opportunity. The group rejects one that was held during a pause. */
@@ -193,6 +221,9 @@ final class GeneratedService implements ServiceLogic {
             facts.forEach((index, record) -> record.precedesDisturbedCommit |= index < newest);
         }
         if (treatment == Treatment.Plain.FORWARD || SimulatedDatabase.losesResponse(treatment)) {
+            // A lost response doesn't keep the commit from taking effect.
+            proxy.wireFaults.tryHit(new WireRequest(
+                    ApiKeys.OFFSET_COMMIT, "app", "broker:1", true, error -> true, SimulatedKafka.INPUT::equals));
             IntStream.of(advanced).forEach(this::storeOffset);
         }
     }
@@ -235,6 +266,7 @@ final class GeneratedService implements ServiceLogic {
         private Operation failedCall;
         private int position;
         private long resumesAtMs;
+        private boolean isDeferred;
 
         Job(List<Integer> inputs) {
             this.inputs = inputs;
@@ -247,6 +279,9 @@ final class GeneratedService implements ServiceLogic {
         /** Makes calls until one has to wait. Returns true once the job is over. */
         boolean advance() {
             while (ending.isEmpty() && nowMs >= resumesAtMs) {
+                if (isDeferred) {
+                    return true;
+                }
                 if (response == null) {
                     offerCommit();
                     if (blueprint.hasOneThread() && !lastCommit.isDone()) {
@@ -292,7 +327,8 @@ final class GeneratedService implements ServiceLogic {
         private void offerCommit() {
             if (position >= blueprint.commitPosition()) {
                 inputs.stream()
-                        .filter(index -> index / PARTITIONS >= world.kafka().committed[index % PARTITIONS])
+                        .filter(index -> world.kafka().inputs.offset(index)
+                                >= world.kafka().committed[world.kafka().partitionOf(index)])
                         .forEach(committable::set);
                 if (blueprint.hasOneThread() && blueprint.commitTimerMs() == 0) {
                     commit();
@@ -306,6 +342,13 @@ final class GeneratedService implements ServiceLogic {
             if (!transaction.isEmpty()) {
                 transaction.clear();
                 send("ROLLBACK", "");
+            }
+
+            if (flaw == TableFlaw.RETRIES_AFTER_BATCH) {
+                fetched.addAll(inputs);
+                isDeferred = true;
+                resumesAtMs = nowMs + BACKOFF_MS;
+                return;
             }
 
             switch (blueprint.onError()) {
@@ -353,10 +396,10 @@ final class GeneratedService implements ServiceLogic {
 
         private Treatment send(String label, String content) {
             boolean hasOtherHeaders = failedCall != null && blueprint.onError() == OnError.RETRY_WITH_OTHER_HEADERS;
-            world.database().isUsed = true;
             String detail = hasOtherHeaders ? "retry" : "";
-            return proxy.treat(
-                    new Call(instance, "db", Optional.of(label), detail, connection, content, List.of(), List.of()));
+            return world.database()
+                    .treat(new Call(
+                            instance, "db", Optional.of(label), detail, connection, content, List.of(), List.of()));
         }
 
         private Treatment send(Operation operation) {
@@ -385,6 +428,7 @@ final class GeneratedService implements ServiceLogic {
                 noteSharedFault();
             }
             note(record -> {
+                record.hasRetriedDisturbedCall |= record.disturbedCall == operation;
                 record.isHeld |= treatment instanceof Treatment.Hold;
                 if (treatment != Treatment.Plain.FORWARD && record.disturbance == null) {
                     record.disturbedCall = operation;
@@ -405,8 +449,9 @@ final class GeneratedService implements ServiceLogic {
 
         /** A batch can contain the record of an earlier cell when a fault hits its newest record. */
         private void noteSharedFault() {
-            if (facts.get(Collections.max(inputs)).disturbance == null) {
-                note(record -> record.sharedLaterFault |= record.disturbance != null);
+            RecordFacts newest = facts.get(Collections.max(inputs));
+            if (newest.disturbance == null) {
+                note(record -> record.sharedLaterFault |= record != newest);
             }
         }
 

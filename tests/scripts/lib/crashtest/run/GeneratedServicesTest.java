@@ -217,7 +217,7 @@ class GeneratedServicesTest {
             }
         }
 
-        private static boolean hasHappenedAsNamed(String fault, String call, RecordFacts record) {
+        private boolean hasHappenedAsNamed(String fault, String call, RecordFacts record) {
             if (call.equals(CallName.COMMIT)) {
                 return true;
             }
@@ -225,7 +225,10 @@ class GeneratedServicesTest {
                     && switch (fault) {
                         case "error" -> record.disturbance instanceof Treatment.Fail;
                         case "lost-response" -> record.disturbance instanceof Treatment.LoseResponse;
-                        case "stop", "rebalance" -> record.disturbance instanceof Treatment.Fail && !record.evadedFault;
+                        case "stop", "rebalance" ->
+                            record.disturbance instanceof Treatment.Fail
+                                    && !record.evadedFault
+                                    && !hasLeftCallHarmlessly(record);
                         case "overtaken" ->
                             record.hasTimedOut ? isLost(record) && !record.wasKilledAfterTimeout : record.wasOvertaken;
                         case "pause" -> record.wasTakenOver;
@@ -233,6 +236,13 @@ class GeneratedServicesTest {
                             (record.disturbance instanceof Treatment.Hold && !record.evadedFault)
                                     || record.disturbance == Treatment.Plain.DISCARD;
                     };
+        }
+
+        /** Such a service is no longer at the call when the stop or the rebalance comes, which an "ok" would claim. */
+        private boolean hasLeftCallHarmlessly(RecordFacts record) {
+            boolean didWithoutCall = !record.hasRetriedDisturbedCall;
+            return (blueprint.onError() == Blueprint.OnError.EXIT || didWithoutCall)
+                    && resultOf(record).equals("once");
         }
 
         private static String resultOf(RecordFacts record) {

@@ -17,6 +17,8 @@ final class RecordFacts {
 
     Treatment disturbance;
 
+    boolean hasRetriedDisturbedCall;
+
     int copies;
     int deadLetters;
     boolean isHeld;

@@ -54,10 +54,13 @@ final class SimulatedApp implements RunningApp {
         SimulatedDatabase database = new SimulatedDatabase(calls);
         calls.add(database);
         var surroundings = new SimulatedService.Surroundings(state, group, kafka, database, output, entries::add);
-        for (int number = 1; number <= design.instances; number++) {
+        group.factory = number -> {
             SimulatedInstance instance = new SimulatedInstance(number, design, clock, entries::add);
             instance.service = design.service.apply(number, surroundings);
-            group.instances.add(instance);
+            return instance;
+        };
+        while (group.instances.size() < design.instances) {
+            group.create();
         }
         stallWatch = design.maxStall.map(limit -> new StallWatch(this, limit));
 
@@ -124,6 +127,9 @@ final class SimulatedApp implements RunningApp {
     public void finish() {
         group.instances.forEach(SimulatedInstance::retire);
         output.readSink(true);
+        if (design.isSink && design.keys.isPresent()) {
+            output.recorder.recordSinkOrder();
+        }
         output.reread();
         entries.add(new Entry.Reread(Map.of()));
     }

@@ -31,9 +31,7 @@ final class SimulatedDatabase implements Server {
     CompletableFuture<Boolean> call(int instance, String label, String content, Runnable effect) {
         Call call = new Call(instance, name(), Optional.of(label), "", new Object(), content, List.of(), List.of());
         isUsed = true;
-        boolean isForwarded = rules.stream()
-                .allMatch(rule -> rule.acceptsConnection() && rule.forwards(call) && !rule.discardsTraffic());
-        Treatment treatment = isForwarded ? calls.treat(call) : Treatment.Plain.DISCARD;
+        Treatment treatment = isForwarded(call) ? calls.treat(call) : Treatment.Plain.DISCARD;
         if (treatment == Treatment.Plain.DISCARD || treatment instanceof Treatment.Fail) {
             calls.onResponse(call.connection(), "");
             return CompletableFuture.completedFuture(false);
@@ -47,6 +45,22 @@ final class SimulatedDatabase implements Server {
         openCalls.add(result);
         openCalls.removeIf(CompletableFuture::isDone);
         return result;
+    }
+
+    private boolean isForwarded(Call call) {
+        return rules.stream()
+                .allMatch(rule -> rule.acceptsConnection() && rule.forwards(call) && !rule.discardsTraffic());
+    }
+
+    /** Applies the faults to a call that the service carries out itself. */
+    Treatment treat(Call call) {
+        isUsed = true;
+        if (!isForwarded(call)) {
+            return new Treatment.Fail(() -> Treatment.Plain.DISCARD);
+        }
+        return rules.stream().anyMatch(rule -> rule.dropsResponse(call))
+                ? new Treatment.LoseResponse(() -> {})
+                : calls.treat(call);
     }
 
     static boolean losesResponse(Treatment treatment) {

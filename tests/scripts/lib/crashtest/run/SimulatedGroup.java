@@ -2,6 +2,7 @@ package scripts.lib.crashtest.run;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Instances;
 
@@ -9,8 +10,17 @@ import scripts.lib.crashtest.app.Instances;
 final class SimulatedGroup implements Instances {
     final List<SimulatedInstance> instances = new ArrayList<>();
 
+    /** Creates the instance with a number. */
+    IntFunction<SimulatedInstance> factory;
+
     private List<SimulatedInstance> members = List.of();
     private int generation;
+
+    SimulatedInstance create() {
+        SimulatedInstance instance = factory.apply(instances.size() + 1);
+        instances.add(instance);
+        return instance;
+    }
 
     void tick() {
         List<SimulatedInstance> current =
@@ -43,7 +53,7 @@ final class SimulatedGroup implements Instances {
         instances.stream()
                 .filter(instance -> !instance.isWanted())
                 .findFirst()
-                .orElseThrow()
+                .orElseGet(this::create)
                 .start();
     }
 

@@ -1,6 +1,8 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.InputTopics;
@@ -35,6 +38,11 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     long firstCommitMs = -1;
     long lastCommitMs = -1;
 
+    /** The newest valid record of each key of --keys. */
+    final Map<Integer, Integer> newestByKey = new HashMap<>();
+
+    private final List<List<Integer>> logs =
+            Stream.<List<Integer>>generate(ArrayList::new).limit(PARTITIONS).toList();
     private final InputRecords records;
     private final Consumer<Entry> history;
 
@@ -46,17 +54,40 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     @Override
     public void send(int index, long timestampMs) {
         records.get(index);
+        int partition = partitionOf(index);
         var input = new Entry.Input(
                 index,
                 records.id(index),
                 INPUT,
-                index % PARTITIONS,
-                index / PARTITIONS,
+                partition,
+                endOffset(partition),
                 timestampMs,
                 Entry.Outcome.ACKNOWLEDGED);
         inputs.put(input);
         history.accept(input);
         fedAtMs = timestampMs;
+
+        logs.get(partition).add(index);
+        if (!records.isAltered(index)) {
+            records.keys().ifPresent(keys -> newestByKey.put(keys.numberOf(index), index));
+        }
+    }
+
+    /** As with a hash, the keys are spread unevenly. The second one is always alone in its partition. */
+    @Override
+    public int partitionOf(int index) {
+        return records.keys()
+                .map(keys -> keys.numberOf(index))
+                .map(key -> key < PARTITIONS ? key : 2 * (key % 2))
+                .orElse(index % PARTITIONS);
+    }
+
+    long endOffset(int partition) {
+        return logs.get(partition).size();
+    }
+
+    int indexAt(int partition, long offset) {
+        return logs.get(partition).get((int) offset);
     }
 
     @Override

@@ -54,8 +54,22 @@ final class SimulatedOutput {
         if (!isInSink(record)) {
             recorder.add(record.partition, record.offset, record.record);
         } else {
-            design.upsert.ifPresent(choice -> rowsByKey.merge(input % design.keys.orElseThrow(), input, choice));
+            design.upsert.ifPresent(choice -> rowsByKey.merge(keyOf(input), input, choice));
         }
+    }
+
+    private int keyOf(int input) {
+        return records.keys().orElseThrow().numberOf(input);
+    }
+
+    /** Returns the record in the row of this one's key. */
+    int rowOf(int input) {
+        return rowsByKey.get(keyOf(input));
+    }
+
+    private String describeTotal(int key) {
+        long total = stored.stream().filter(row -> keyOf(row.input) == key).count();
+        return "key-" + key + "|" + total;
     }
 
     private boolean isInSink(Stored record) {
@@ -63,7 +77,10 @@ final class SimulatedOutput {
     }
 
     void readSink(boolean isAfterStop) {
-        if (design.upsert.isPresent()) {
+        if (design.printsTotals) {
+            recorder.replaceSink(
+                    rowsByKey.keySet().stream().map(this::describeTotal).iterator(), isAfterStop);
+        } else if (design.upsert.isPresent()) {
             recorder.replaceSink(rowsByKey.values().stream().map(records::id).iterator(), isAfterStop);
         } else if (design.isSink) {
             List<Stored> rows = isAfterStop && design.sinkNeedsApp ? List.of() : stored;

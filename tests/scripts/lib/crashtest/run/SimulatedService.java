@@ -3,6 +3,7 @@ package scripts.lib.crashtest.run;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
@@ -92,8 +93,7 @@ final class SimulatedService implements ServiceLogic {
         starts++;
         finished = design.commitIntervalMs < 0 ? finished : kafka.committed.clone();
         if (design.bug == Bug.RESTARTS_AT_END) {
-            IntStream.range(0, kafka.inputs.count())
-                    .forEach(index -> finished[index % finished.length] = kafka.inputs.offset(index) + 1);
+            Arrays.setAll(finished, kafka::endOffset);
         }
         startPositions = finished.clone();
         positions = finished.clone();
@@ -135,7 +135,7 @@ final class SimulatedService implements ServiceLogic {
     /** The unfinished records are fetched again, by whichever instance gets their partitions. */
     private void rejoin() {
         if (design.bug == Bug.STAYS_PAUSED) {
-            failingInput.ifPresent(input -> pausedPartitions.set(input % SimulatedKafka.PARTITIONS));
+            failingInput.ifPresent(input -> pausedPartitions.set(kafka.partitionOf(input)));
         }
         boolean skips = design.bug == Bug.SKIPS_BACKLOG
                 && failingInput.isPresent()
@@ -179,11 +179,11 @@ final class SimulatedService implements ServiceLogic {
                 continue;
             }
             long first = positions[partition];
-            for (int taken = 0; taken < MAX_BATCH && indexAt(partition) < kafka.inputs.count(); taken++) {
+            for (int taken = 0; taken < MAX_BATCH && positions[partition] < kafka.endOffset(partition); taken++) {
                 if (design.bug != Bug.HOLDS_LAST_RECORD) {
-                    batch.add(indexAt(partition));
+                    batch.add(kafka.indexAt(partition, positions[partition]));
                 } else if (positions[partition] > startPositions[partition]) {
-                    batch.add(indexAt(partition) - SimulatedKafka.PARTITIONS);
+                    batch.add(kafka.indexAt(partition, positions[partition] - 1));
                 }
                 positions[partition]++;
                 kafka.deliveredRecords++;
@@ -208,10 +208,6 @@ final class SimulatedService implements ServiceLogic {
             finished = positions.clone();
             return design.commitIntervalMs != 0 || commit(finished);
         });
-    }
-
-    private int indexAt(int partition) {
-        return (int) positions[partition] * SimulatedKafka.PARTITIONS + partition;
     }
 
     private boolean isBad(int index) {

@@ -98,7 +98,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
             if (loop.prepareFault(action, action.keyword())) {
                 inject(action);
             }
-        } else if (action.keyword().equals("await") && action.target().equals("out-of-isr")) {
+        } else if (action.keyword().equals("await") && action.target().matches("out-of-isr|in-sync")) {
             watchFor(FAILOVER_TIME);
         } else if (action.keyword().equals("start")) {
             isNodeKilled = false;

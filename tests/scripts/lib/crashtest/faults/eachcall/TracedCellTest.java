@@ -18,6 +18,14 @@ class TracedCellTest {
         crash | call b INSERT; kill; end; out b | skipped got-through
         stop | call b INSERT; end; out b | skipped got-through
         rebalance | fail b INSERT; end; call b INSERT; out b | once
+        rebalance | exit; end; call b INSERT; out b | skipped no-longer-failing
+        rebalance | exit; fail b INSERT; end; call b INSERT; out b | once restarted
+        rebalance | out b; commit 2; end | skipped no-longer-failing
+        stop | sigterm; exit; end; call b INSERT; out b | skipped no-longer-failing
+        stop | exit; sigterm; end; call b INSERT; out b | skipped no-longer-failing
+        stop | out b; commit 2; sigterm; end | skipped no-longer-failing
+        stop | commit 2; sigterm; end; call b INSERT; out b | once
+        stop | commit 2; sigterm; end | lost
         error | call b INSERT; end; out b | once
         error | end no-error; exit; out b | skipped no-error
         pause | call b SEND 2; end; out b | once

@@ -1,0 +1,127 @@
+package scripts.lib.crashtest.app;
+
+import java.time.Duration;
+import java.util.BitSet;
+import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.output.OutputRecorder;
+
+/**
+ * Updates the keys of earlier records on purpose, however many keys there are. That shows whether a sink keeps one row
+ * for each key, and whether an old record can overwrite a newer one there.
+ */
+public final class KeyUpdates {
+    /** An application that filters records is unlikely to store this many in a row. */
+    private static final int PROBE_RECORDS = 24;
+
+    private static final Duration MAX_PROBE_TIME = Duration.ofSeconds(10);
+    private static final int BURST_RECORDS = 24;
+    private static final int MAX_OVERTAKEN_RECORDS = 100;
+    private static final Duration OVERTAKING_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RunningApp app;
+    private final KeyedSink sink;
+    private final InputProgress progress;
+    private final OutputRecorder output;
+
+    public KeyUpdates(RunningApp app, KeyedSink sink) {
+        this.app = app;
+        this.sink = sink;
+        progress = app.progress();
+        output = progress.output;
+    }
+
+    private boolean isAllowed() {
+        Entry.Header header = app.state().plan.header();
+        return header.keys().isPresent() && header.sink() && output.tracksIds() && !header.compareChosen();
+    }
+
+    /** Returns true if the options allow a keyed table, and the sink has no two rows of one key so far. */
+    public boolean mayBeKeyedTable() {
+        BitSet rows = output.sinkRows();
+        return isAllowed()
+                && !rows.isEmpty()
+                && rows.stream().map(sink.keys()::numberOf).distinct().count() == rows.cardinality();
+    }
+
+    /** Waits for the output of the first records if necessary, and returns true if it may come from a keyed table. */
+    public boolean awaitSignOfKeyedTable() throws Exception {
+        if (isAllowed()) {
+            try (Hook wait = app.state().awaited.begin(KeyedSink.AWAITED)) {
+                sink.awaitCurrent();
+            }
+        }
+        return mayBeKeyedTable();
+    }
+
+    /**
+     * The sink is a keyed table only if each of several updates replaces its key's row. That rules out one that should
+     * keep every record, and has lost most of them.
+     */
+    public void recognizeKeyedTable() throws Exception {
+        int first = progress.fed();
+        int round = Math.min(Math.min(sink.keys().count, first), PROBE_RECORDS);
+        long startNanos = app.nanoTime();
+        app.record(new Entry.CaughtUp(first, false));
+        try (Hook wait = app.state().awaited.begin(KeyedSink.AWAITED)) {
+            do {
+                feedUpdatesOf(progress.fed() - round, round);
+                if (!sink.awaitCurrent() || !mayBeKeyedTable()) {
+                    return;
+                }
+            } while (progress.fed() - first < PROBE_RECORDS
+                    && app.state().clock.since(startNanos).compareTo(MAX_PROBE_TIME) < 0);
+        }
+
+        output.useKeyedTable(progress.fed());
+        app.feeder().limitBy(sink);
+    }
+
+    /** Feeds several records of each key at once, which an application may reorder. Call this after a drain. */
+    public void feedBurst() {
+        int keys = Math.min(sink.keys().count, BURST_RECORDS / 2);
+        feedWithUpdates(keys, progress.fed(), BURST_RECORDS - keys);
+    }
+
+    /** Feeds two records of one key directly after each other, so that Kafka stores them in one batch. */
+    public void feedPair() {
+        feedWithUpdates(1, progress.fed(), 1);
+    }
+
+    /** Feeds one record with the key of each of these earlier ones. The paced input must be paused or held. */
+    public void feedUpdatesOf(int first, int count) {
+        feedWithUpdates(0, first, count);
+    }
+
+    private void feedWithUpdates(int recordsInTurn, int firstUpdated, int updates) {
+        int start = progress.fed() + recordsInTurn;
+        for (int number = 0; number < updates; number++) {
+            Entry.SameKey update = new Entry.SameKey(start + number, firstUpdated + number);
+            sink.keys().add(update);
+            app.record(update);
+        }
+        app.feeder().feedUpTo(start + updates);
+    }
+
+    /**
+     * Lets newer records pass those that a paused instance may still write. The input stays held until the next
+     * inspection, because it could otherwise repair the rows.
+     *
+     * @param first the first record that wasn't handled at the pause
+     */
+    public void overtake(int first) throws Exception {
+        sink.holdInput();
+        if (awaitOtherInstance()) {
+            int count = Math.min(Math.min(sink.keys().count, progress.fed() - first), MAX_OVERTAKEN_RECORDS);
+            feedUpdatesOf(first, count);
+            awaitOtherInstance();
+        }
+    }
+
+    private boolean awaitOtherInstance() throws Exception {
+        return new AppWaits(app).within(OVERTAKING_TIMEOUT, () -> {
+            app.pollOutput();
+            return sink.isCurrent();
+        });
+    }
+}

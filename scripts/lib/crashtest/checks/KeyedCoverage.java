@@ -1,0 +1,88 @@
+package scripts.lib.crashtest.checks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.Period;
+
+/** Says what the inspections of a keyed table couldn't show. */
+record KeyedCoverage(History history, KeyedRows table) {
+    /** With fewer keys, a burst is too short to give a record neighbors in its partition. */
+    private static final int KEYS_FOR_BURST = 12;
+
+    /** With this many keys for each partition, some are certain to share one. */
+    private static final int SUGGESTED_KEYS_FACTOR = 4;
+
+    List<Finding> describe() {
+        List<Finding> findings = new ArrayList<>();
+        table.uninspected.stream()
+                .findFirst()
+                .map(history.periods()::get)
+                .ifPresent(period -> findings.add(new Finding.Doubt("The table couldn't be checked after '"
+                        + period.title() + "', because a fault was still active or the test was suspended.")));
+        if (table.hasSeveralRowsOfOneKey) {
+            findings.add(new Finding.Doubt(
+                    "After a fault, the sink had several rows for one key, so it is unknown which one counts."
+                            + " Make the key unique, and use one sink for all instances."));
+        }
+
+        findings.addAll(describeUnseenRecords());
+        findings.addAll(describeShortBursts());
+        findings.addAll(describeLonelyKeys());
+        return findings;
+    }
+
+    /** A record that was replaced on purpose only tested the order. */
+    private List<Finding> describeUnseenRecords() {
+        Set<Integer> intended = history.all(Entry.SameKey.class).stream()
+                .map(Entry.SameKey::earlier)
+                .collect(Collectors.toSet());
+        String faults = titlesOf(IntStream.range(0, history.drainedInputs())
+                .filter(index -> table.wasReplacedUnseen(index) && !intended.contains(index))
+                .mapToObj(history::periodOfInput)
+                .filter(Period::hasFault));
+        return faults.isEmpty()
+                ? List.of()
+                : List.of(new Finding.Untested(
+                        "A loss in " + faults + ", because some records were replaced before" + " the sink was read."));
+    }
+
+    private List<Finding> describeShortBursts() {
+        String faults = titlesOf(history.periods().stream().filter(period -> period.has(Entry.ShortBurst.class)));
+        if (faults.isEmpty()) {
+            return List.of();
+        }
+
+        int keys = history.keys().count;
+        String reason = ", because a key gets its next record only after its row has been read.";
+        return List.of(new Finding.Untested(
+                keys < KEYS_FOR_BURST
+                        ? faults + " with several records in each partition" + reason + " Use --keys " + KEYS_FOR_BURST
+                                + "."
+                        : "A burst of more than " + Quantity.of(keys, "record") + reason + " Use more --keys."));
+    }
+
+    private List<Finding> describeLonelyKeys() {
+        int keys = history.keys().count;
+        long partitions = IntStream.range(0, keys)
+                .filter(history.inputs::has)
+                .mapToObj(history.inputs::partition)
+                .distinct()
+                .count();
+        if (partitions < keys || history.hasHttpInput()) {
+            return List.of();
+        }
+        return List.of(new Finding.Untested("A commit that passes another key's unfinished record, because no two keys"
+                + " share a partition. Use --keys " + Math.max(KEYS_FOR_BURST, SUGGESTED_KEYS_FACTOR * keys) + "."));
+    }
+
+    private static String titlesOf(Stream<Period> periods) {
+        return periods.map(period -> "'" + period.title() + "'").distinct().collect(Collectors.joining(", "));
+    }
+}

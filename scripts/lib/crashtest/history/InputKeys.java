@@ -1,0 +1,31 @@
+package scripts.lib.crashtest.history;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The keys of --keys. The records get them in turn, unless one updates the key of an earlier record on purpose. This
+ * class is thread-safe.
+ */
+public final class InputKeys {
+    public final int count;
+
+    private final Map<Integer, Integer> outOfTurn = new ConcurrentHashMap<>();
+
+    public InputKeys(int count) {
+        this.count = count;
+    }
+
+    /** Call this before the record is fed. */
+    public void add(Entry.SameKey update) {
+        outOfTurn.put(update.input(), numberOf(update.earlier()));
+    }
+
+    public int numberOf(int index) {
+        return outOfTurn.getOrDefault(index, index % count);
+    }
+
+    public String nameOf(int index) {
+        return "key-" + numberOf(index);
+    }
+}

@@ -72,7 +72,7 @@ final class QuorumRerouting {
                 throw new Cli.Exit(
                         Cli.MISSED,
                         "The voters didn't start using the --links proxy within " + timeout.toSeconds() + " s."
-                                + " Create a new cluster with "
+                                + " If a node is paused, start it, and try again. Otherwise, create a new cluster with "
                                 + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
             }
         }

@@ -61,11 +61,9 @@ public final class AppDrain {
     }
 
     private void awaitNewCommit() throws Exception {
-        int end = progress.fed() + (app.feeder().willFeedMore() ? 1 : 0);
-        if (output.isKeyed()) {
-            // A fault may affect the next record of any partition, which must therefore be read before a burst follows.
-            app.feeder().feedMore(KEYS_AFTER_FAULT);
-        }
+        boolean isInputFlowing = app.feeder().willFeedMore() && app.feeder().roomFor(1) > 0;
+        int end = progress.fed() + (isInputFlowing ? 1 : 0);
+        updateKeyedTable();
 
         IdleTimer sinceHandled = new IdleTimer(app::nanoTime);
         Callable<Boolean> isCaughtUp = () -> {
@@ -93,9 +91,18 @@ public final class AppDrain {
         }
     }
 
+    /** A fault may affect the next record of any partition or instance, so that must be read before a burst follows. */
+    private void updateKeyedTable() {
+        if (output.isKeyed()) {
+            app.feeder().feedMore(KEYS_AFTER_FAULT);
+        }
+    }
+
     /** A rejected request is handled too, so only an accepted one shows that the application has recovered. */
     private void awaitAcceptedRequest() throws Exception {
         int first = progress.fed();
+        updateKeyedTable();
+
         IdleTimer sinceRequest = new IdleTimer(app::nanoTime);
         Callable<Boolean> hasRecovered = () -> {
             // The period's share of an input file may have run out during the fault.
@@ -110,7 +117,7 @@ public final class AppDrain {
         }
 
         if (progress.fed() == first && !app.isStarting() && progress.backlog() == 0) {
-            app.record(new Entry.Missed("the input file had too few records"));
+            app.record(new Entry.Missed(keyedSink.explainLackOfInput()));
             return;
         }
         throw Stalled.record(app, app.isStarting() ? StallKind.NOT_STARTED : StallKind.REJECTS, timeouts.patience());

@@ -80,7 +80,11 @@ public final class KeyUpdates {
     /** Feeds several records of each key at once, which an application may reorder. Call this after a drain. */
     public void feedBurst() {
         int keys = Math.min(sink.keys().count, BURST_RECORDS / 2);
-        feedWithUpdates(keys, progress.fed(), BURST_RECORDS - keys);
+
+        // A fault may have kept the last inspection from deciding about some records.
+        if (app.feeder().roomFor(sink.keys().count) == sink.keys().count) {
+            feedWithUpdates(keys, progress.fed(), BURST_RECORDS - keys);
+        }
     }
 
     /** Feeds two records of one key directly after each other, so that Kafka stores them in one batch. */

@@ -23,6 +23,9 @@ public final class KeyedSink implements InputFeeder.Gate {
     private static final Duration MAX_COMMIT_WAIT = Duration.ofSeconds(10);
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
 
+    /** An application may exit once more during an inspection, for example because its commit was rejected. */
+    private static final int MAX_AWAITED_RESTARTS = 3;
+
     private final RunningApp app;
     private final RunPlan plan;
     private final AppWaits waits;
@@ -70,6 +73,11 @@ public final class KeyedSink implements InputFeeder.Gate {
     @Override
     public void onShortBurst(int wanted, int fed) {
         app.record(new Entry.ShortBurst(wanted, fed));
+    }
+
+    /** Returns why a fault couldn't feed any record. */
+    public String explainLackOfInput() {
+        return output.isKeyed() ? "every key still had an unchecked record" : "the input file had too few records";
     }
 
     private int checkedRecords() {
@@ -130,37 +138,46 @@ public final class KeyedSink implements InputFeeder.Gate {
 
         holdInput();
         try (Hook wait = app.state().awaited.begin(AWAITED)) {
-            awaitEndOfReplay();
+            int restarts = 0;
+            while (awaitEndOfReplay() && app.isStarting() && restarts < MAX_AWAITED_RESTARTS) {
+                restarts++;
+            }
+
             Entry caughtUp = new Entry.CaughtUp(progress.fed(), false);
             while (!app.isStarting() && awaitCurrent()) {
                 if (output.recordIf(this::isCurrent, caughtUp)) {
+                    checked = progress.fed();
                     return;
                 }
             }
             recordInspection();
         } finally {
-            checked = progress.fed();
             isInputHeld = false;
         }
     }
 
-    /** Call this once the wait for the missing records is over. */
+    /** Call this once the wait for the missing records is over. If they may still come, their keys get no others. */
     private void recordInspection() throws InterruptedException {
         boolean isExcused = app.isStarting() || !app.isKafkaHealthy();
         app.record(new Entry.CaughtUp(progress.fed(), isExcused));
         if (!isExcused) {
             missing().forEach(givenUp::add);
+            checked = progress.fed();
         }
     }
 
-    /** A table that is right can still be spoiled by the records that the application is about to repeat. */
-    private void awaitEndOfReplay() throws Exception {
+    /**
+     * A table that is right can still be spoiled by the records that the application is about to repeat. Returns false
+     * if the application didn't start.
+     */
+    private boolean awaitEndOfReplay() throws Exception {
         AppTimeouts timeouts = app.state().timeouts;
-        waits.within(timeouts.patience(), () -> !app.isStarting());
+        boolean hasStarted = waits.within(timeouts.patience(), () -> !app.isStarting());
         if (app.state().traffic.commitsOffsets() && timeouts.commitDelay().compareTo(MAX_COMMIT_WAIT) < 0) {
             waits.within(timeouts.commitDelay().multipliedBy(2), this::isAllCommitted);
         }
         waits.watchFor(QUIET_TIME);
+        return hasStarted;
     }
 
     /** Returns false if a row is still wrong after the application has committed everything, or has stopped working. */

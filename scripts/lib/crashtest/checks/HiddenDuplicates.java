@@ -27,9 +27,18 @@ final class HiddenDuplicates {
                     + " so exactly-once wasn't checked. Make it print each key with a value that a duplicate would"
                     + " change, such as a total."));
         }
+        if (comparesReplacedRows(history)) {
+            return List.of(new Finding.Untested("Duplicates that don't change what the output command prints."));
+        }
         return history.header.compare() == Compare.FINAL_VALUES
                 ? List.of(new Finding.Untested("Duplicates that don't change a final value."))
                 : List.of();
+    }
+
+    /** Returns true if whole records are compared, but the sink doesn't keep all of its lines. */
+    static boolean comparesReplacedRows(History history) {
+        return history.header.compare() == Compare.RECORDS
+                && SinkOutput.lines(history).hasRemovals();
     }
 
     private static boolean replacesOnlyIds(History history) {

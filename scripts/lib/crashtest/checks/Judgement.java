@@ -175,6 +175,9 @@ public final class Judgement {
             String inTopics = duplicates == 0 ? "" : ", with " + Quantity.of(duplicates, "duplicate") + " in topics";
             return sentence + inTopics + ". Duplicates in the sink weren't checked.";
         }
+        if (duplicates == 0 && HiddenDuplicates.comparesReplacedRows(history)) {
+            return sentence + ". Duplicates that leave the sink's rows unchanged weren't checked.";
+        }
         return sentence + ", with " + (duplicates == 0 ? "no duplicates" : Quantity.of(duplicates, "duplicate")) + ".";
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.InputKeys;
 import scripts.lib.crashtest.history.Period;
 
 /** Says what the inspections of a keyed table couldn't show. */
@@ -60,12 +61,16 @@ record KeyedCoverage(History history, KeyedRows table) {
         }
 
         int keys = history.keys().count;
+        int fullBurst = history.all(Entry.ShortBurst.class).stream()
+                .mapToInt(Entry.ShortBurst::wanted)
+                .reduce(2 * keys + 1, Math::max);
         String reason = ", because a key gets its next record only after its row has been read.";
         return List.of(new Finding.Untested(
                 keys < KEYS_FOR_BURST
                         ? faults + " with several records in each partition" + reason + " Use --keys " + KEYS_FOR_BURST
                                 + "."
-                        : "A burst of more than " + Quantity.of(keys, "record") + reason + " Use more --keys."));
+                        : "A backlog or a batch of more than " + Quantity.of(keys, "record") + reason + " Use --keys "
+                                + Math.min(fullBurst, InputKeys.MAX_COUNT) + "."));
     }
 
     private List<Finding> describeLonelyKeys() {

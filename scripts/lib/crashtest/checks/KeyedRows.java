@@ -44,6 +44,8 @@ final class KeyedRows {
     private final History history;
     private final NewestRecords rule;
     private final Map<Integer, Integer> copies = new HashMap<>();
+    private final Map<Integer, Integer> rowCounts = new HashMap<>();
+    private final BitSet keysWithSeveralRows = new BitSet();
     private final Map<Integer, Integer> fedWhenWritten = new HashMap<>();
     private final Map<Integer, Integer> newestSeenByKey = new HashMap<>();
 
@@ -118,6 +120,10 @@ final class KeyedRows {
     }
 
     private void change(int index, int difference) {
+        if (!rule.isBad().test(index)) {
+            keysWithSeveralRows.set(keyOf(index), rowCounts.merge(keyOf(index), difference, Integer::sum) > 1);
+        }
+
         if (copies.merge(index, difference, Integer::sum) <= 0) {
             copies.remove(index);
         } else if (difference > 0) {
@@ -132,15 +138,21 @@ final class KeyedRows {
 
     private void inspect(int inputs, int period, boolean isExcused) {
         inspected = inputs;
+        hasSeveralRowsOfOneKey |= !keysWithSeveralRows.isEmpty();
+
+        int[] missing = rule.missingFrom(copies::containsKey, inputs);
+        if (missing.length > 0) {
+            describe(missing, period, isExcused);
+        }
+    }
+
+    private void describe(int[] missing, int period, boolean isExcused) {
         Map<Integer, List<Integer>> rowsByKey = copies.keySet().stream()
                 .filter(index -> !rule.isBad().test(index))
                 .collect(Collectors.groupingBy(this::keyOf));
-        hasSeveralRowsOfOneKey |= rowsByKey.values().stream()
-                .anyMatch(rows -> rows.stream().mapToInt(copies::get).sum() > 1);
-
         List<Integer> badRows =
                 copies.keySet().stream().filter(rule.isBad()::test).toList();
-        for (int newest : rule.missingFrom(copies::containsKey, inputs)) {
+        for (int newest : missing) {
             OptionalInt actual = rowsByKey.getOrDefault(keyOf(newest), List.of()).stream()
                     .mapToInt(index -> index)
                     .max();

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -18,10 +19,20 @@ import scripts.lib.crashtest.story.Story;
 
 /** Checks that each key of a keyed table held its newest record whenever the application had caught up. */
 public record KeyedTableCheck(History history, InputKeys keys) {
-    public static final Conclusion OVERWRITTEN = new Conclusion(
-            "The older record stayed in its key's row. Handle the records of one key in order, or let the write"
-                    + " compare a version, such as the offset.",
-            Mechanism.OVERWRITTEN);
+    private static final String ORDER_ADVICE =
+            "Handle the records of one key in order, or let the write compare a version, such as the offset.";
+
+    /** Explains an old record that has stayed in its key's row. */
+    public static Conclusion explainOldRow(History history, int older) {
+        KeyedTableCheck check = new KeyedTableCheck(history, history.keys());
+        return new KeyedRows(history)
+                .wrong.values().stream()
+                        .filter(row -> row.actual().equals(OptionalInt.of(older)))
+                        .findFirst()
+                        .map(row ->
+                                new Conclusion(check.describeState(row) + " " + ORDER_ADVICE, Mechanism.OVERWRITTEN))
+                        .orElse(Conclusion.NONE);
+    }
 
     static List<Finding> check(History history) {
         return history.isKeyed() ? new KeyedTableCheck(history, history.keys()).report() : List.of();
@@ -70,8 +81,8 @@ public record KeyedTableCheck(History history, InputKeys keys) {
 
     private Finding explain(KeyedRows.WrongRow row) {
         String newest = describe(row.newest());
-        String actual = row.actual().isPresent() ? describe(row.actual().getAsInt()) : "no row";
-        String state = "The sink had " + actual + " for " + keyOf(row.newest()) + ", instead of " + newest + ".";
+        String actual = describeActual(row);
+        String state = describeState(row);
         String appeared = "The newest record, " + newest + ", appeared in the sink.";
 
         return switch (row.problem()) {
@@ -81,7 +92,7 @@ public record KeyedTableCheck(History history, InputKeys keys) {
                         row,
                         state,
                         List.of(appeared, "A late write of the older " + actual + " replaced it."),
-                        OVERWRITTEN);
+                        new Conclusion(ORDER_ADVICE, Mechanism.OVERWRITTEN));
             case DELETED ->
                 tell(
                         row,
@@ -99,6 +110,15 @@ public record KeyedTableCheck(History history, InputKeys keys) {
                                 "Either the older record was written last, or the newest one was lost.",
                                 Set.of(Mechanism.OVERWRITTEN, Mechanism.EARLY_COMMIT)));
         };
+    }
+
+    private String describeActual(KeyedRows.WrongRow row) {
+        return row.actual().isPresent() ? describe(row.actual().getAsInt()) : "no row";
+    }
+
+    private String describeState(KeyedRows.WrongRow row) {
+        return "The sink had " + describeActual(row) + " for " + keyOf(row.newest()) + ", instead of "
+                + describe(row.newest()) + ".";
     }
 
     private Finding tell(KeyedRows.WrongRow row, String state, List<String> steps, Conclusion conclusion) {

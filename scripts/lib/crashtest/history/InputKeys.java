@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * class is thread-safe.
  */
 public final class InputKeys {
+    public static final int MAX_COUNT = 10_000;
+
     public final int count;
 
     private final Map<Integer, Integer> outOfTurn = new ConcurrentHashMap<>();

@@ -14,6 +14,7 @@ import picocli.CommandLine.ParseResult;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.crashtest.history.InputKeys;
 import scripts.lib.crashtest.input.HttpInput;
 import scripts.lib.crashtest.input.InputPlan;
 import scripts.lib.crashtest.input.InputRecords;
@@ -28,7 +29,6 @@ public final class InputOptions {
             "Each instance needs its own port. Put {instance} into --input-url, as in http://localhost:808{instance}/.";
 
     private static final String STAND_IN_TOPIC = "input";
-    private static final int MAX_KEYS = 10_000;
 
     @HelpLayout.Group(FIRST_RUN)
     @Option(
@@ -177,7 +177,7 @@ public final class InputOptions {
             return;
         }
 
-        require(keys >= 1 && keys <= MAX_KEYS, "--keys must be between 1 and " + MAX_KEYS + ".");
+        require(keys >= 1 && keys <= InputKeys.MAX_COUNT, "--keys must be between 1 and " + InputKeys.MAX_COUNT + ".");
         require(keyTemplates.isEmpty(), "Use either --keys or --input-key, not both.");
         require(
                 records instanceof TemplateInput,

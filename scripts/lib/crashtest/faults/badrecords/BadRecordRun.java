@@ -93,7 +93,16 @@ final class BadRecordRun {
         // An application needn't commit a skipped record until a later one follows it.
         boolean hasSuccessor =
                 inPartitionOf(bad, bad + 1, inputs.count()).findAny().isPresent();
-        return !isPast(bad) && (hasSuccessor || keepsExiting.getAsBoolean());
+        return !isPast(bad) && (hasSuccessor || keepsExiting.getAsBoolean() || isBlocked());
+    }
+
+    /** A keyed table gets no successor while it lacks a record, so only the other partitions can show a stop. */
+    private boolean isBlocked() throws Exception {
+        long handled = progress.handled();
+        return !stage.waits.within(stage.plan.limits().outputDelay(), () -> {
+            stage.pollOutput();
+            return progress.backlog() == 0 || progress.handled() > handled;
+        });
     }
 
     /** Later output proves less than a commit, because an asynchronous application may still fail at the record. */

@@ -43,9 +43,15 @@ final class RebalanceOutage extends Toxics.Down {
     /** Returns once the backlog has built up. An application that drops its records never gets one. */
     static Toxic begin(Stage stage, Server dependency) throws Exception {
         RebalanceOutage outage = new RebalanceOutage(stage, dependency);
-        outage.start();
+        stage.keyedSink.withRoomForBurst(outage::startWithBacklog);
+        outage.joinsBefore = outage.joins();
+        return outage;
+    }
 
-        try (Hook excuse = stage.excuses.excuseWhile(outage::isActive);
+    private void startWithBacklog() throws Exception {
+        start();
+
+        try (Hook excuse = stage.excuses.excuseWhile(this::isActive);
                 Hook wait = stage.awaited.begin("a backlog")) {
             long redelivered = stage.traffic.deliveredRecords() - stage.progress.fed();
             stage.pacing.feedBurst(BACKLOG);
@@ -55,12 +61,9 @@ final class RebalanceOutage extends Toxics.Down {
             IdleTimer sinceDelivery = new IdleTimer(stage.clock::nanoTime);
             stage.waits.within(BACKLOG, () -> {
                 long delivered = Math.min(allDelivered, stage.traffic.deliveredRecords());
-                return !outage.isActive()
-                        || sinceDelivery.sinceChange(delivered).compareTo(FETCH_PAUSE) > 0;
+                return !isActive() || sinceDelivery.sinceChange(delivered).compareTo(FETCH_PAUSE) > 0;
             });
         }
-        outage.joinsBefore = outage.joins();
-        return outage;
     }
 
     private int joins() {

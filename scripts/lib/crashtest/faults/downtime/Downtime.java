@@ -45,7 +45,7 @@ final class Downtime {
                     () -> fed.addAndGet(stage.feeder.feedTransaction(RECORDS_PER_TRANSACTION)));
         }
         if (fed.get() == 0) {
-            stage.record(new Entry.Missed("the input file had too few records"));
+            stage.record(new Entry.Missed(stage.keyedSink.explainLackOfInput()));
         }
     }
 

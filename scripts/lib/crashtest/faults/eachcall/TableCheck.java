@@ -60,11 +60,12 @@ final class TableCheck implements HistoryCheck {
         }
 
         if (!repeated.isEmpty()) {
-            findings.add(new Finding.Note(
-                    "For one record, the application may have repeated " + String.join(" and ", repeated)
-                            + ". That is harmless only for an idempotent write. To check it, print its rows"
-                            + " with --output-command, and use --guarantee exactly-once, or --compare"
-                            + " final-values for a total."));
+            String advice = history.isKeyed()
+                    ? ""
+                    : " To check it, print its rows with --output-command, and use --guarantee exactly-once, or"
+                            + " --compare final-values for a total.";
+            findings.add(new Finding.Note("For one record, the application may have repeated "
+                    + String.join(" and ", repeated) + ". That is harmless only for an idempotent write." + advice));
         }
         if (!repeated.isEmpty() && guarantee.forbidsDuplicates()) {
             findings.add(new Finding.Caveat("A repeated write to a dependency wasn't checked."));

@@ -249,15 +249,17 @@ final class TableRun {
     private void repeatWithSameKey(Cell cell, KeyUpdate update) throws Exception {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int input = stage.progress.fed();
-            if (tryHit(newTrial(cell.fault, update), cell, update)) {
+            boolean isHit = tryHit(newTrial(cell.fault, update), cell, update);
+            if (isHit) {
                 showFailure(cell.point, input);
             }
-            if (update != KeyUpdate.IN_SAME_BATCH || !wasFetchedWithoutNextRecord(input)) {
+            if (isHit && (update != KeyUpdate.IN_SAME_BATCH || !wasFetchedWithoutNextRecord(input))) {
                 return;
             }
         }
-        stage.note("Two updates of one key didn't reach the application in one batch for " + cell.fault.heading()
-                + " at call " + numberOf(cell.point) + ", so their order after that fault wasn't tested.");
+        stage.note("The order of two updates of one key wasn't fully tested under " + cell.fault.heading()
+                + " at call " + numberOf(cell.point) + ". The application didn't make that call for the first one,"
+                + " or didn't fetch both together.");
     }
 
     /** On a busy machine, the input's producer may send a record before it has got the next one. */

@@ -132,7 +132,8 @@ record TracedCell(History history, TestedCell tested, RecordTrace trace, Fate fa
         Conclusion conclusion = switch (fate) {
             case LOST, PARTIAL -> diagnosis.ofLoss();
             case DUPLICATED -> diagnosis.ofDuplicate();
-            case REORDERED -> history.isKeyed() ? KeyedTableCheck.OVERWRITTEN : Conclusion.NONE;
+            case REORDERED ->
+                history.isKeyed() ? KeyedTableCheck.explainOldRow(history, trace.input()) : Conclusion.NONE;
             default -> Conclusion.NONE;
         };
 

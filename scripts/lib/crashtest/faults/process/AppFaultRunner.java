@@ -39,6 +39,9 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
     /** Without commits to aim at, the crashes are spread over this time after a burst of input. */
     private static final Duration BURST_WINDOW = Duration.ofMillis(100);
 
+    private static final Duration SHORT_BURST_WINDOW = Duration.ofMillis(400);
+    private static final Duration DELIVERY_TIME = Duration.ofMillis(8);
+
     @Override
     public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
         return switch (((AppFault) action.fault().orElseThrow()).kind) {
@@ -150,7 +153,12 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
 
     /** @param fraction says how far the application should be with the work between two commits */
     private void awaitBusyMoment(Instance instance, double fraction) throws Exception {
-        feedBurst();
+        if (stage.progress.output.isKeyed()) {
+            awaitMomentOfShortBurst(instance, fraction);
+            return;
+        }
+
+        stage.pacing.feedBurst(BURST_INPUT);
         Optional<Duration> gap = instance.commitGap().filter(time -> time.compareTo(MAX_AIMED_GAP) < 0);
         if (gap.isPresent()
                 && instance.awaitMomentBetweenCommits(
@@ -158,12 +166,19 @@ record AppFaultRunner(Stage stage) implements Injector, AppFault.Runner {
             return;
         }
 
-        feedBurst();
+        stage.pacing.feedBurst(BURST_INPUT);
         stage.clock.sleep(Duration.ofMillis((long) (fraction * BURST_WINDOW.toMillis())));
     }
 
-    private void feedBurst() throws Exception {
+    /**
+     * A keyed table's application is idle for most of the time between two commits, and may finish a burst within
+     * milliseconds. So the crashes follow the burst, and their delays grow quickly.
+     */
+    private void awaitMomentOfShortBurst(Instance instance, double fraction) throws Exception {
+        instance.prepareKill();
         stage.keyedSink.withRoomForBurst(() -> stage.pacing.feedBurst(BURST_INPUT));
+        long delayMs = (long) (Math.pow(fraction, 3) * SHORT_BURST_WINDOW.toMillis());
+        stage.clock.sleep(DELIVERY_TIME.plusMillis(delayMs));
     }
 
     /**

@@ -33,6 +33,8 @@ final class Design {
         DROPS_BATCH,
         /** It exits at any altered record. */
         STOPS_AT_BAD_RECORD,
+        /** It retries a record without a value for ever. */
+        BLOCKS_AT_BAD_RECORD,
         /** It stores a record again whenever it repeats a call. */
         REPEATS_BLINDLY,
         /** It looks for an earlier copy before its call, instead of in it. */
@@ -125,6 +127,7 @@ final class Design {
     InputRecords input = Inputs.generated("{id}");
 
     Optional<Duration> callTimeout = Optional.empty();
+    long backoffMs;
     long outputDelayMs;
     long startupMs = 500;
     Duration timeToFindNode = Duration.ZERO;

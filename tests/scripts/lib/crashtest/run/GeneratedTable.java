@@ -62,7 +62,7 @@ final class GeneratedTable {
         design.hasDatabase = true;
         design.deadLettersAfterErrors = blueprint.onError() == Blueprint.OnError.DEAD_LETTER;
         design.instances = blueprint.instances();
-        design.rate = new InputThrottle.Rate(10, false);
+        design.rate = new InputThrottle.Rate(5, false);
     }
 
     Optional<String> findDisagreement() {

@@ -54,11 +54,17 @@ class SimulatedKeyedTableTest {
         "DROPS_BATCH, 12, feed tombstone, fail",
         "STOPS_AT_BAD_RECORD, 1, feed tombstone, pass",
         "STOPS_AT_BAD_RECORD, 12, feed tombstone, pass",
+        "BLOCKS_AT_BAD_RECORD, 2, feed tombstone, pass",
+        "BLOCKS_AT_BAD_RECORD, 3, feed tombstone, pass",
+        "IGNORES_ERRORS, 12, down db until rebalance;add app, fail",
+        "NONE, 12, down db until rebalance;add app, pass",
         "NONE, 1, feed transactions, pass"
     })
     void theNextUpdateDoesNotHideALoss(Design.Bug bug, int keys, String step, String verdict) throws Exception {
         Design design = Design.ofKeyedTable(keys, LAST_WRITE_WINS);
         design.bug = bug;
+        design.hasDatabase = step.contains(" db ");
+        design.storesInDatabase = design.hasDatabase;
 
         Event result = assertVerdict(verdict, design, step);
 
@@ -117,6 +123,17 @@ class SimulatedKeyedTableTest {
         design.bug = bug;
 
         assertVerdict(verdict, design, "crash app before commit");
+    }
+
+    @Test
+    void aComparisonOfReplacedRowsDoesNotClaimThatThereWereNoDuplicates() throws Exception {
+        Design design = Design.ofKeyedTable(3, LAST_WRITE_WINS);
+        design.keys = Optional.empty();
+        design.compare = Compare.RECORDS;
+
+        String text = assertVerdict("pass", design, "crash app before commit").text("text");
+
+        assertTrue(text.endsWith("weren't checked."), text);
     }
 
     @Test

@@ -220,7 +220,7 @@ final class SimulatedService implements ServiceLogic {
         if (isBad(index)) {
             work.add(() -> {
                 hasExited = design.bug == Bug.STOPS_AT_BAD_RECORD;
-                return !hasExited;
+                return !hasExited && design.bug != Bug.BLOCKS_AT_BAD_RECORD;
             });
             return;
         }
@@ -251,7 +251,11 @@ final class SimulatedService implements ServiceLogic {
     /** Returns an operation that makes a call, waits for its result, and repeats it after an error. */
     private BooleanSupplier retrying(int index, Supplier<CompletableFuture<Boolean>> call, Runnable onGivingUp) {
         Deque<CompletableFuture<Boolean>> current = new ArrayDeque<>();
+        long[] resumesAtMs = {0};
         return () -> {
+            if (state.clock.now().toEpochMilli() < resumesAtMs[0]) {
+                return false;
+            }
             if (current.isEmpty()) {
                 CompletableFuture<Boolean> result = call.get();
                 design.callTimeout.ifPresent(timeout -> state.clock.schedule(timeout, () -> result.complete(false)));
@@ -271,6 +275,7 @@ final class SimulatedService implements ServiceLogic {
                 store("in.DLT", index);
                 return true;
             }
+            resumesAtMs[0] = state.clock.now().toEpochMilli() + design.backoffMs;
             hasExited |= !isDone && design.exitsAfterErrors;
             failingInput = isDone ? OptionalInt.empty() : OptionalInt.of(index);
             return isDone;

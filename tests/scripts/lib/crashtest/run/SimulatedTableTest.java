@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,11 @@ import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.faults.eachcall.CallFault;
+import scripts.lib.crashtest.faults.eachcall.TestedCell;
 import scripts.lib.crashtest.history.Compare;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.input.InputRecords;
 import scripts.lib.crashtest.run.Design.Bug;
 import support.Inputs;
@@ -189,6 +194,29 @@ class SimulatedTableTest {
 
         assertEquals("reordered", row(verdict, "INSERT"), verdict.toString());
         assertEquals("fail", verdict.text("verdict"));
+    }
+
+    @Test
+    void aCommitIsSeenToWorkAgainBeforeTheCellAfterALostResponse() throws Exception {
+        List<Entry> entries = Simulation.of(design, "inject every fault at each call").app.entries;
+        Predicate<Entry> isLostCommitResponse = entry ->
+                entry instanceof TestedCell cell && cell.fault() == CallFault.LOST_RESPONSE && cell.number() == 2;
+
+        assertTrue(entries.stream()
+                .dropWhile(isLostCommitResponse.negate())
+                .takeWhile(entry -> !(entry instanceof Evidence.Focus))
+                .anyMatch(Entry.Commit.class::isInstance));
+    }
+
+    @Test
+    void aRebalanceBeginsOnlyAfterARetryHasFailed() throws Exception {
+        design.backoffMs = 2_000;
+
+        List<Entry> entries = Simulation.of(design, "inject rebalance at db: INSERT").app.entries;
+
+        assertTrue(entries.stream()
+                .takeWhile(entry -> !(entry instanceof Entry.Instance change && change.state().equals("stopped")))
+                .anyMatch(entry -> entry instanceof Evidence.RecordCall call && call.result() == Evidence.CallResult.FAILED));
     }
 
     @Test

@@ -14,7 +14,7 @@ enum Excuse {
     BAD("crash-test made the record bad on purpose"),
     SKIPPED("crash-test skipped the record to get the application past a bad one"),
     TRUNCATED("Kafka lost the input"),
-    REPLACED("another record of its key replaced it before the sink was read");
+    REPLACED("another record of its key replaced it before the sink was read, which is normal between the faults");
 
     private final String reason;
 

@@ -8,7 +8,8 @@ import scripts.lib.crashtest.history.History;
 /** Reports a sink in which a repeated record leaves no trace, because it only replaces a row. */
 final class HiddenDuplicates {
     private static final String ADVICE = "add --compare final-values, make --output-command print each key with a"
-            + " value that a duplicate would change, such as a total, and empty the table with --setup.";
+            + " value that a duplicate would change, such as a total, and empty the table with --setup unless it is in"
+            + " {state}.";
 
     private HiddenDuplicates() {}
 

@@ -186,6 +186,10 @@ public final class ReferenceCheck implements HistoryCheck {
                             + " keys ended with another value than in a run without faults.",
                     differences.periods(Differences.Kind.WRONG)));
             findings.addAll(LateOutput.hintForLastPeriod(history, differences, Differences.Kind.WRONG));
+            if (history.header.sink() && history.header.guarantee().forbidsDuplicates()) {
+                findings.add(new Finding.Guess("A total that is too high has probably counted a repeated record. Store"
+                        + " each record's offset with the total, and skip the records up to that offset."));
+            }
         }
         return findings;
     }

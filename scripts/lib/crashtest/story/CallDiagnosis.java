@@ -132,6 +132,12 @@ final class CallDiagnosis {
         String fact = "On its next attempt, the application "
                 + repeated.map(earlier -> "repeated " + earlier + ", but ").orElse("") + "left out " + call + ".";
 
+        // A further rebalance can also drop a record that was committed while it waited in a queue.
+        if (repeated.isEmpty()
+                && trace.all(TraceEvent.Delivery.class).distinct().count() > 1) {
+            return new Conclusion(fact, Mechanism.SKIPPED_REPETITION, Mechanism.EARLY_COMMIT);
+        }
+
         // Without an earlier write, nothing in the trace can have marked the record as done.
         if (trace.usualCalls().stream().noneMatch(earlier -> earlier.number() < call.number() && earlier.mayWrite())) {
             return new Conclusion(fact, Mechanism.SKIPPED_REPETITION);

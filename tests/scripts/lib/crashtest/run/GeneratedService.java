@@ -243,6 +243,8 @@ final class GeneratedService implements ServiceLogic {
         for (long end = offsetToCommit(partition); kafka.committed[partition] < end; kafka.committed[partition]++) {
             int index = indexAt(partition, kafka.committed[partition]);
             committable.clear(index);
+            facts.get(index).wasCommittedWhileFailing =
+                    jobs.stream().anyMatch(job -> job.failedCall != null && job.inputs.contains(index));
             facts.get(index).wasCommittedEarly = facts.get(index).copies == 0 && !facts.get(index).wasIgnored;
         }
         kafka.lastCommitMs = nowMs;

@@ -53,6 +53,10 @@ class GeneratedServicesTest {
                 // These have the records of two cells in one batch.
                 1_793,
                 6_577,
+                // This one commits between two retries.
+                833,
+                // A rebalance drops a record that this one has committed, and not begun.
+                2_000,
                 // This one gets around a failing call just before SIGTERM.
                 5_905,
                 // This one abandons a transaction, and repeats it on another connection.
@@ -202,11 +206,19 @@ class GeneratedServicesTest {
             RecordFacts record = facts.get(design.input.indexOf(cell.text("id")));
             String context = "The cell " + cell.fields() + " at " + row.text("call") + " was " + record;
 
+            // If a timer commits between two retries, no history shows whether the service has given up.
+            if (record.wasCommittedWhileFailing && cell.text("gap", "").equals("no-longer-failing")) {
+                return;
+            }
+
             boolean hasHappened = hasHappenedAsNamed(cell.text("fault"), row.text("call"), record);
             assertEquals(hasHappened ? resultOf(record) : "skipped", cell.text("result"), context);
             if (hasHappened) {
                 List<?> marks = cell.list("marks");
-                assertEquals(record.causedRestart, marks.contains("restarted"), "restarted: " + context);
+                // The record of a commit's cell gets no fault of its own, but its batch may get the next one.
+                if (!record.sharedLaterFault || !row.text("call").equals(CallName.COMMIT)) {
+                    assertEquals(record.causedRestart, marks.contains("restarted"), "restarted: " + context);
+                }
                 assertEquals(isStoredAndDead(record), marks.contains("dead-lettered"), "dead-lettered: " + context);
 
                 // A commit that is one short also lets later faults repeat the record, which the mark leaves out.

@@ -29,6 +29,7 @@ final class RecordFacts {
     boolean evadedFault;
 
     boolean wasCommittedEarly;
+    boolean wasCommittedWhileFailing;
     boolean wasIgnored;
     boolean causedRestart;
 

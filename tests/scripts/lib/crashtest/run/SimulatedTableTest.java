@@ -215,8 +215,10 @@ class SimulatedTableTest {
         List<Entry> entries = Simulation.of(design, "inject rebalance at db: INSERT").app.entries;
 
         assertTrue(entries.stream()
-                .takeWhile(entry -> !(entry instanceof Entry.Instance change && change.state().equals("stopped")))
-                .anyMatch(entry -> entry instanceof Evidence.RecordCall call && call.result() == Evidence.CallResult.FAILED));
+                .takeWhile(entry -> !(entry instanceof Entry.Instance change
+                        && change.state().equals("stopped")))
+                .anyMatch(entry ->
+                        entry instanceof Evidence.RecordCall call && call.result() == Evidence.CallResult.FAILED));
     }
 
     @Test

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.app;
 
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.output.OutputRecorder;
@@ -11,6 +12,9 @@ import scripts.lib.crashtest.output.OutputRecorder;
  * for each key, and whether an old record can overwrite a newer one there.
  */
 public final class KeyUpdates {
+    /** This includes the record of another key that may follow the pair. */
+    public static final int MAX_RECORDS_WITH_PAIR = 3;
+
     /** An application that filters records is unlikely to store this many in a row. */
     private static final int PROBE_RECORDS = 24;
 
@@ -83,28 +87,38 @@ public final class KeyUpdates {
 
         // A fault may have kept the last inspection from deciding about some records.
         if (app.feeder().roomFor(sink.keys().count) == sink.keys().count) {
-            feedWithUpdates(keys, progress.fed(), BURST_RECORDS - keys);
+            feedWithUpdates(keys, IntStream.range(progress.fed(), progress.fed() + BURST_RECORDS - keys));
         }
     }
 
-    /** Feeds two records of one key directly after each other, so that Kafka stores them in one batch. */
+    /**
+     * Feeds two records of one key directly after each other, so that Kafka stores them in one batch. If another key
+     * shares their partition, its record ends the batch. A loss of the records before the last one then shows too.
+     */
     public void feedPair() {
-        feedWithUpdates(1, progress.fed(), 1);
+        int first = progress.fed();
+        InputTopics topics = app.state().input.topics();
+        IntStream neighbor = IntStream.range(0, first)
+                .filter(index -> sink.keys().numberOf(index) != sink.keys().numberOf(first))
+                .filter(index -> !app.state().plan.records().isAltered(index))
+                .filter(index -> topics.partitionOf(index) == topics.partitionOf(first))
+                .limit(1);
+        feedWithUpdates(1, IntStream.concat(IntStream.of(first), neighbor));
     }
 
     /** Feeds one record with the key of each of these earlier ones. The paced input must be paused or held. */
     public void feedUpdatesOf(int first, int count) {
-        feedWithUpdates(0, first, count);
+        feedWithUpdates(0, IntStream.range(first, first + count));
     }
 
-    private void feedWithUpdates(int recordsInTurn, int firstUpdated, int updates) {
-        int start = progress.fed() + recordsInTurn;
-        for (int number = 0; number < updates; number++) {
-            Entry.SameKey update = new Entry.SameKey(start + number, firstUpdated + number);
+    private void feedWithUpdates(int recordsInTurn, IntStream updated) {
+        int end = progress.fed() + recordsInTurn;
+        for (int earlier : updated.toArray()) {
+            Entry.SameKey update = new Entry.SameKey(end++, earlier);
             sink.keys().add(update);
             app.record(update);
         }
-        app.feeder().feedUpTo(start + updates);
+        app.feeder().feedUpTo(end);
     }
 
     /**

@@ -138,22 +138,30 @@ public final class KeyedSink implements InputFeeder.Gate {
 
         holdInput();
         try (Hook wait = app.state().awaited.begin(AWAITED)) {
-            int restarts = 0;
-            while (awaitEndOfReplay() && app.isStarting() && restarts < MAX_AWAITED_RESTARTS) {
-                restarts++;
-            }
-
-            Entry caughtUp = new Entry.CaughtUp(progress.fed(), false);
-            while (!app.isStarting() && awaitCurrent()) {
-                if (output.recordIf(this::isCurrent, caughtUp)) {
-                    checked = progress.fed();
+            for (int restarts = 0; restarts <= MAX_AWAITED_RESTARTS && awaitEndOfReplay(); restarts++) {
+                if (recordRightTable()) {
                     return;
+                }
+                if (!app.isStarting()) {
+                    break;
                 }
             }
             recordInspection();
         } finally {
             isInputHeld = false;
         }
+    }
+
+    /** Returns false if a row stays wrong, or if an instance restarts. */
+    private boolean recordRightTable() throws Exception {
+        Entry caughtUp = new Entry.CaughtUp(progress.fed(), false);
+        while (!app.isStarting() && awaitCurrent()) {
+            if (!app.isStarting() && output.recordIf(this::isCurrent, caughtUp)) {
+                checked = progress.fed();
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Call this once the wait for the missing records is over. If they may still come, their keys get no others. */

@@ -70,7 +70,10 @@ final class OutputPieces {
 
     /** Any other output after the first fault may be a duplicate, which has a new timestamp. */
     private boolean isLateFirstOutput(Piece piece) {
-        return piece.input != Entry.NO_INPUT && piece.input < faultlessInputs && !places.contains(piece.place());
+        return piece.input != Entry.NO_INPUT
+                && piece.input < faultlessInputs
+                && history.roles.wasUsedWithoutFault(piece.output)
+                && !places.contains(piece.place());
     }
 
     /** Returns nothing for an entry that isn't output. */

@@ -78,10 +78,18 @@ public final class OutputRoles {
         if (input != Entry.NO_INPUT) {
             inputsOf(output).set(input);
         }
-        if (input == Entry.NO_INPUT ? faultlessInputs == Integer.MAX_VALUE : input < faultlessInputs) {
+
+        // An early record that a fault delivers again can become a dead letter, although it was stored before.
+        boolean isFaultless = faultlessInputs == Integer.MAX_VALUE;
+        if (isFaultless || (input != Entry.NO_INPUT && input < faultlessInputs && !isRepetition(output, input))) {
             usedWithoutFault.add(output);
             knownRoles.clear();
         }
+    }
+
+    private boolean isRepetition(String output, int input) {
+        return FINAL_NAME.matcher(output).find()
+                && inputsOfOthers(output, other -> true).get(input);
     }
 
     public static boolean suggestsDeadLetters(String topic) {

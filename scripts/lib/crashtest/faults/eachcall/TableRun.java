@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.crashtest.app.KeyUpdates;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.faults.RecoveryProbe;
 import scripts.lib.crashtest.faults.Stage;
@@ -248,6 +249,10 @@ final class TableRun {
     /** In a keyed table, a cell first looks for a loss. Then it lets the next record of the key pass a late write. */
     private void repeatWithSameKey(Cell cell, KeyUpdate update) throws Exception {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            if (update == KeyUpdate.IN_SAME_BATCH) {
+                records.advanceToSharedPartition();
+            }
+
             int input = stage.progress.fed();
             boolean isHit = tryHit(newTrial(cell.fault, update), cell, update);
             if (isHit) {
@@ -302,7 +307,8 @@ final class TableRun {
         int input = stage.progress.fed();
         Point point = cell.point;
         boolean isPair = update == KeyUpdate.IN_SAME_BATCH;
-        Trap trap = new Trap(records.nextSequence(isPair ? 2 : 1), point, trial, stage.clock);
+        Trap trap = new Trap(
+                records.nextSequence(isPair ? KeyUpdates.MAX_RECORDS_WITH_PAIR : 1), point, trial, stage.clock);
 
         recorder.beginCell(trap);
         try (Hook hook = stage.calls.intercept(recorder)) {

@@ -1,22 +1,41 @@
 package scripts.lib.crashtest.run;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crash-tests generated services that keep one row for each key, and compares the verdicts with their real tables. */
 class GeneratedTablesTest {
-    private static final int MAX_SHOWN_FAILURES = 8;
+    private static final int MAX_SHOWN_FAILURES = 5;
 
     @Tag("slow")
     @Test
     void threeHundredTablesAgreeWithTheirOwnRows() {
         checkSeeds(300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                // A record from before the first fault becomes a dead letter.
+                1_029,
+                // An instance restarts during an inspection.
+                2_438,
+                // These lose only the records of a batch that come before its last one.
+                1_659,
+                4_330
+            })
+    void rareDesignsAgreeWithTheirOwnRows(long seed) {
+        assertEquals(Optional.empty(), new GeneratedTable(Blueprint.generate(seed)).findDisagreement());
     }
 
     @Tag("soak")

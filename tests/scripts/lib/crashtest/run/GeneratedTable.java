@@ -14,6 +14,7 @@ import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.history.InputKeys;
+import scripts.lib.crashtest.history.InputTable;
 
 /**
  * A generated service that keeps one row for each key, with the scenario that tests it. It counts its own lost and
@@ -39,6 +40,7 @@ final class GeneratedTable {
     private final Map<Integer, Integer> staleSamples = new HashMap<>();
 
     private final Design design;
+    private InputTable inputs;
 
     GeneratedTable(Blueprint blueprint) {
         this.blueprint = blueprint;
@@ -54,6 +56,7 @@ final class GeneratedTable {
         design = Design.ofKeyedTable(keys, this::upsert);
         design.service = (number, world) -> {
             if (number == 1) {
+                inputs = world.kafka().inputs;
                 sample(world);
             }
             return new GeneratedService(number, blueprint, world, facts).with(flaw);
@@ -137,11 +140,12 @@ final class GeneratedTable {
                         && blueprint.onError() == Blueprint.OnError.STOP_WORKING);
     }
 
-    /** With few keys, only the two updates of such a cell share a partition. The result then says so. */
+    /** A cell fails the first of two updates that come together, in order to test their order, and not for a loss. */
     private boolean isUpdatedInItsCell(int index) {
         InputKeys inputKeys = design.input.keys().orElseThrow();
-        return keys < KEYS_FOR_EVERY_FAULT
-                && facts.get(index).disturbance != null
+        return facts.get(index).disturbance != null
+                && inputs.has(index + 1)
+                && inputs.timestampMs(index) == inputs.timestampMs(index + 1)
                 && inputKeys.numberOf(index) == inputKeys.numberOf(index + 1);
     }
 

@@ -132,6 +132,9 @@ final class SingleFailures {
     }
 
     static final class LostResponse extends Trial {
+        /** The last records of an input file are more useful for further cells. */
+        private static final int RECORDS_FOR_OTHER_CELLS = 20;
+
         private volatile boolean isLost;
         private volatile boolean goesToKafka;
 
@@ -164,7 +167,7 @@ final class SingleFailures {
         @Override
         void recover(Hit hit) throws Exception {
             records.settle();
-            if (goesToKafka && records.hasSpare(TableRun.RESERVED_RECORDS)) {
+            if (goesToKafka && records.hasSpare(RECORDS_FOR_OTHER_CELLS)) {
                 records.feed(1);
                 records.settle();
             }

@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.InputThrottle;
 import scripts.lib.crashtest.faults.AppTraits;
-import scripts.lib.crashtest.history.InputKeys;
-import scripts.lib.crashtest.history.InputTable;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 
 /**
  * A generated service that keeps one row for each key, with the scenario that tests it. It counts its own lost and
@@ -40,7 +40,7 @@ final class GeneratedTable {
     private final Map<Integer, Integer> staleSamples = new HashMap<>();
 
     private final Design design;
-    private InputTable inputs;
+    private List<Entry> entries;
 
     GeneratedTable(Blueprint blueprint) {
         this.blueprint = blueprint;
@@ -56,7 +56,6 @@ final class GeneratedTable {
         design = Design.ofKeyedTable(keys, this::upsert);
         design.service = (number, world) -> {
             if (number == 1) {
-                inputs = world.kafka().inputs;
                 sample(world);
             }
             return new GeneratedService(number, blueprint, world, facts).with(flaw);
@@ -71,9 +70,10 @@ final class GeneratedTable {
     Optional<String> findDisagreement() {
         try {
             AppTraits sink = new AppTraits(design.toPlan(), false, Optional.empty(), false, false, true);
-            check(new Simulation(
-                            design, BuiltInScenario.of(scenario).orElseThrow().steps(sink))
-                    .verdict());
+            Simulation run = new Simulation(
+                    design, BuiltInScenario.of(scenario).orElseThrow().steps(sink));
+            entries = run.app.entries;
+            check(run.verdict());
             return Optional.empty();
         } catch (Exception | AssertionError e) {
             return Optional.of(blueprint + "\n  Table:    " + keys + " keys, " + flaw + ", versions " + comparesVersions
@@ -140,13 +140,9 @@ final class GeneratedTable {
                         && blueprint.onError() == Blueprint.OnError.STOP_WORKING);
     }
 
-    /** A cell fails the first of two updates that come together, in order to test their order, and not for a loss. */
+    /** Such a cell tests the order of two updates. Its twin with a single record looks for a loss. */
     private boolean isUpdatedInItsCell(int index) {
-        InputKeys inputKeys = design.input.keys().orElseThrow();
-        return facts.get(index).disturbance != null
-                && inputs.has(index + 1)
-                && inputs.timestampMs(index) == inputs.timestampMs(index + 1)
-                && inputKeys.numberOf(index) == inputKeys.numberOf(index + 1);
+        return entries.contains(new Evidence.Focus(index)) && entries.contains(new Entry.SameKey(index + 1, index));
     }
 
     private void checkCounts(Event verdict) {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.ElectionType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -209,6 +210,11 @@ class CompatibilityTest {
         }
         if (situation != Situation.HEALTHY) {
             killTargetNode();
+        }
+
+        // Kafka moves the leaders back only every five minutes, and until then, health has a note about them.
+        try (Admin admin = TestCluster.admin()) {
+            admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
         }
     }
 

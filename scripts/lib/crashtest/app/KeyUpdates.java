@@ -93,7 +93,8 @@ public final class KeyUpdates {
 
     /**
      * Feeds two records of one key directly after each other, so that Kafka stores them in one batch. If another key
-     * shares their partition, its record ends the batch. A loss of the records before the last one then shows too.
+     * shares their partition, its record ends the batch, so that the loss of both updates can't go unnoticed. The loss
+     * of only the first update stays invisible.
      */
     public void feedPair() {
         int first = progress.fed();

@@ -71,8 +71,8 @@ abstract class LastingFailure extends Trial {
     /** Another instance leaves, so that the caller gets the partition of the failing record back. */
     static final class Rebalance extends LastingFailure {
         /**
-         * The caller learns of a rebalance only with its next heartbeat. If that begins directly after a failure, the
-         * caller is most likely to be in its backoff, and not between the backoff and the next attempt.
+         * The caller learns of a rebalance only with its next heartbeat. So the rebalance begins directly after a
+         * failure, when the caller has most of its backoff ahead of it.
          */
         private static final Duration RETRY_WAIT = Duration.ofSeconds(5);
 

@@ -26,10 +26,10 @@ import picocli.CommandLine.Model.*;
 import picocli.CommandLine.Parameters;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.scenario.LabScenario;
 
 /**

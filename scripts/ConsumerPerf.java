@@ -39,14 +39,14 @@ import scripts.lib.clients.perf.TopicRun;
 import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Contact;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Contact;
 import scripts.lib.core.events.EventFields;
 
 /**

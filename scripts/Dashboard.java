@@ -28,8 +28,8 @@ import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Serves the page of {@code report --serve} with the cluster's state beside it: what watch-isr sees, which knows when

@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LatencyFile;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.connection.Failures;
 
 /**
  * Adds the histograms of {@code perf --hdr-log} of several machines, each tag (service time, response time, end to end)

@@ -2133,7 +2133,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----
+    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -2182,7 +2182,7 @@ public class ResilientProducer implements Callable<Integer> {
         List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
-                String text = InputParser.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
                 return InputParser.splitArguments(text);
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
@@ -2361,7 +2361,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        void requireOnly(NodeView view) {
+        public void requireOnly(NodeView view) {
             if (views.values().stream().anyMatch(view::isOtherCluster)) {
                 var ids = views.keySet().stream()
                         .map(at -> at + " has the ID " + views.get(at).clusterId());
@@ -2602,7 +2602,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+                Properties properties = TextDecoder.parseProperties(Files.readAllBytes(commandConfig));
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
                 return properties;
@@ -3115,7 +3115,7 @@ public class ResilientProducer implements Callable<Integer> {
             return rootCause(e).getClass().getSimpleName() + ": " + rootCause(e).getMessage();
         }
 
-        static Throwable rootCause(Throwable e) {
+        public static Throwable rootCause(Throwable e) {
             return e.getCause() == null ? e : rootCause(e.getCause());
         }
     }
@@ -3274,21 +3274,13 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Parses durations, client property files and argument files. */
+    /** Parses durations, arguments and argument files. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
         private static final Map<String, Integer> MILLIS_PER_UNIT =
                 Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
 
-        /** A decoder substitutes this character for invalid bytes. */
-        private static final String REPLACEMENT_CHARACTER = "\ufffd";
-
-        public static final String BYTE_ORDER_MARK = "\ufeff";
-
         private static final String PROTECTED_PREFIX = "kraft-lab-argument:";
-
-        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
-        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
         /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
         public static Duration parseDuration(String text) {
@@ -3303,21 +3295,6 @@ public class ResilientProducer implements Callable<Integer> {
                 totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
             }
             return Duration.ofMillis(Math.round(totalMs));
-        }
-
-        /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
-        public static Properties parseProperties(byte[] bytes) throws IOException {
-            Optional<String> unicode = decodeUnicode(bytes);
-            String text = unicode.orElse(new String(bytes, ISO_8859_1));
-            Properties properties = new Properties();
-            properties.load(new StringReader(text));
-
-            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-            boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
-            if (isGarbled || text.contains("\0")) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
-            }
-            return properties;
         }
 
         /** Removes the prefix with which the launcher has kept an installed JBang from changing an argument. */
@@ -3347,13 +3324,6 @@ public class ResilientProducer implements Callable<Integer> {
                 arguments.add(tokens.sval);
             }
             return arguments;
-        }
-
-        /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-        static Optional<String> decodeUnicode(byte[] bytes) {
-            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
-            String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
-            return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }
     }
 
@@ -3565,9 +3535,9 @@ public class ResilientProducer implements Callable<Integer> {
     /** Locates the lab's own cluster, which the commands use unless the user names another. */
     public static final class LabCluster {
         public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
-        static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
+        public static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
-        static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
+        public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -3600,9 +3570,9 @@ public class ResilientProducer implements Callable<Integer> {
                     .toList();
         }
 
-        static String addresses() {
+        public static String addresses() {
             try {
-                Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
+                Properties client = TextDecoder.parseProperties(Files.readAllBytes(CLIENT_FILE));
                 return client.getProperty("bootstrap.servers", DEFAULT_ADDRESSES);
             } catch (IOException e) {
                 // A cluster with the default ports doesn't need this file.
@@ -3611,7 +3581,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
-        static boolean isRunning() {
+        public static boolean isRunning() {
             File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
             return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
                     || CHOSEN_HOME.isEmpty()
@@ -3722,7 +3692,7 @@ public class ResilientProducer implements Callable<Integer> {
         private final NetworkClient network;
 
         /** Whether the node has ever accepted these settings. */
-        boolean wasServed;
+        public boolean wasServed;
 
         private boolean hasFailedToConnect;
 
@@ -5176,6 +5146,39 @@ public class ResilientProducer implements Callable<Integer> {
 
         private static int length(String text) {
             return text.codePointCount(0, text.length());
+        }
+    }
+
+    /** Decodes a user's file, whichever encoding the editor has chosen. */
+    public static final class TextDecoder {
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        public static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+        public static Properties parseProperties(byte[] bytes) throws IOException {
+            Optional<String> unicode = decodeUnicode(bytes);
+            String text = unicode.orElse(new String(bytes, ISO_8859_1));
+            Properties properties = new Properties();
+            properties.load(new StringReader(text));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+            if (isGarbled || text.contains("\0")) {
+                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+            }
+            return properties;
+        }
+
+        /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+        public static Optional<String> decodeUnicode(byte[] bytes) {
+            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+            return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }
     }
 }

@@ -36,13 +36,13 @@ import javax.tools.ToolProvider;
  */
 final class SharedCode {
     private static final Path RULES = Path.of("scripts", "lib", "core", "kafka");
-    private static final Path PLUMBING = Path.of("scripts", "lib", "core", "cli");
+    private static final Path PLUMBING = Path.of("scripts", "lib", "core");
 
     static final String MARKER =
             "\n    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----\n";
 
     private static final String PLUMBING_MARKER =
-            "\n    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core/cli. ----\n";
+            "\n    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----\n";
 
     /** The members of this class become members of the script itself. */
     private static final String INLINED = "ExitCodes";
@@ -75,10 +75,8 @@ final class SharedCode {
     /** Returns the files that can be copied, by the names of their classes. */
     static Map<String, Path> originals() throws IOException {
         Map<String, Path> originals = new TreeMap<>();
-        try (Stream<Path> rules = Files.list(RULES);
-                Stream<Path> plumbing = Files.list(PLUMBING)) {
-            Stream.concat(rules, plumbing)
-                    .filter(file -> file.toString().endsWith(".java"))
+        try (Stream<Path> files = Files.walk(PLUMBING)) {
+            files.filter(file -> file.toString().endsWith(".java"))
                     .forEach(file -> originals.put(file.getFileName().toString().replace(".java", ""), file));
         }
         return originals;
@@ -86,7 +84,7 @@ final class SharedCode {
 
     private void appendClasses(Path directory, StringBuilder script) {
         copied.values().stream()
-                .filter(original -> original.file.startsWith(directory))
+                .filter(original -> original.file.startsWith(RULES) == directory.equals(RULES))
                 .forEach(original -> script.append(original.asNestedClass()));
     }
 

@@ -9,6 +9,6 @@
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
-//SOURCES ../lib/core/cli/RoundTrip.java
+//SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/LeaderEvent.java
 //SOURCES ../lib/core/kafka/ClusterNodes.java

@@ -33,10 +33,7 @@
 //SOURCES ../lib/cluster/health/RestartForecast.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/cluster/health/VoterAddresses.java
-//SOURCES ../lib/core/cli/ClusterObserver.java
-//SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/cli/NodeLine.java
-//SOURCES ../lib/core/cli/Phrases.java
+//SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/kafka/BrokerState.java
@@ -52,3 +49,6 @@
 //SOURCES ../lib/core/kafka/QuorumSample.java
 //SOURCES ../lib/core/kafka/QuorumStatus.java
 //SOURCES ../lib/core/kafka/Reassignments.java
+//SOURCES ../lib/core/observer/ClusterObserver.java
+//SOURCES ../lib/core/observer/NodeLine.java
+//SOURCES ../lib/core/util/Phrases.java

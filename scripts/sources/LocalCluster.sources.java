@@ -28,10 +28,10 @@
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/Tap.java
-//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
+//SOURCES ../lib/core/util/Await.java

@@ -1,7 +1,7 @@
 // Generated for scripts/PowerOff.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
-//SOURCES ../lib/core/cli/KafkaSettings.java
+//SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/faults/power/CutOptions.java
 //SOURCES ../lib/faults/power/DiskCut.java
 //SOURCES ../lib/faults/power/DyingNode.java

@@ -10,6 +10,6 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/core/cli/RoundTrip.java
+//SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/kafka/QuorumSample.java

@@ -22,8 +22,8 @@
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/cluster/runtime/LabContainers.java
-//SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/connection/KafkaSettings.java
+//SOURCES ../lib/core/connection/NetworkClients.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/util/Checksum.java

@@ -10,7 +10,7 @@
 //SOURCES ../lib/checks/log/TopicReader.java
 //SOURCES ../lib/checks/log/TopicSource.java
 //SOURCES ../lib/checks/verdict/Quantity.java
-//SOURCES ../lib/core/cli/KafkaSettings.java
-//SOURCES ../lib/core/cli/NetworkClients.java
-//SOURCES ../lib/core/cli/RoundTrip.java
 //SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/connection/KafkaSettings.java
+//SOURCES ../lib/core/connection/NetworkClients.java
+//SOURCES ../lib/core/connection/RoundTrip.java

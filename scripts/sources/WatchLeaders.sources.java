@@ -4,7 +4,7 @@
 //SOURCES ../lib/cluster/leaders/LeaderView.java
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
-//SOURCES ../lib/core/cli/NetworkClients.java
-//SOURCES ../lib/core/cli/RoundTrip.java
+//SOURCES ../lib/core/connection/NetworkClients.java
+//SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java

@@ -23,7 +23,6 @@
 //SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
-//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
@@ -34,3 +33,4 @@
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/os/TcpSockets.java
+//SOURCES ../lib/core/util/Await.java

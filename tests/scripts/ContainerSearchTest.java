@@ -17,7 +17,7 @@ import scripts.KillNode.Container;
 import scripts.KillNode.State;
 import scripts.KillNode.Target;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 
 /** Checks which container kill-node takes for a node of a cluster that it didn't start. */
 class ContainerSearchTest {

@@ -25,8 +25,8 @@ import scripts.KillNode.Mode;
 import scripts.KillNode.RuntimeKind;
 import scripts.KillNode.State;
 import scripts.KillNode.Target;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Await;
 import support.PlantedBrokers;
 import support.TestCluster;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.model.FaultTask;
 import support.PlantedBrokers;
 import support.TestCluster;

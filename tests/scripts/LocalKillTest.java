@@ -30,9 +30,9 @@ import scripts.KillNode.State;
 import scripts.KillNode.Target;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeFileTest;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Await;
+import scripts.lib.core.util.Daemons;
 import support.TestCluster;
 
 /** Tests that a local fault is reported only after it took effect. The node is a shell that ignores SIGTERM. */

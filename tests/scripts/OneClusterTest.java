@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.ClusterChoice;
-import scripts.lib.core.cli.ClusterObserver;
-import scripts.lib.core.cli.Contact;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.observer.ClusterObserver;
 import support.PlantedBrokers;
 import support.TestCluster;
 

@@ -20,7 +20,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy and resilient-producer record the same acknowledgements, even if nodes are killed. */

@@ -40,7 +40,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import support.TestCluster;
 
 /** Tests that producers work unchanged through the witness proxy, and that their acknowledged records are checked. */

@@ -37,7 +37,7 @@ import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import support.TestCluster;
 
 /** Tests that the witness proxy finds skipped records, and reports no false positives, when a group is disrupted. */

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** Forwards a port of 127.0.0.2 to the same port of 127.0.0.1, and delays each direction by half a round trip. */
 public final class SlowLink implements AutoCloseable {

@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.ConnectedAdmin;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.RoundTrip;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {

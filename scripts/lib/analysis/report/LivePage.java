@@ -19,8 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Serves the page over HTTP on loopback. One thread looks for new events four times a second, however many readers

@@ -13,10 +13,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Reads the ledgers of the producers that share a file, in the form that docs/reference/file-formats.md describes. A

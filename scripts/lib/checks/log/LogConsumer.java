@@ -10,8 +10,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Deserializer;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
 import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.connection.Clients;
 
 /** Reads one view of a log with a consumer that has no group, and leaves nothing behind on the cluster. */
 final class LogConsumer {

@@ -6,10 +6,10 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Contact;
-import scripts.lib.core.cli.NodeClient;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
 
 /**

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Time;
-import scripts.lib.core.cli.NetworkClients;
+import scripts.lib.core.connection.NetworkClients;
 
 /** A connection to one node, with TLS and SASL where the cluster wants them: a consumer chooses its node itself. */
 public final class NodeConnection implements Closeable {

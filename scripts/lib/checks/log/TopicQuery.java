@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.connection.KafkaSettings;
 
 /** Asks the cluster about a topic: its partitions, their offsets, whether it is compacted. */
 public final class TopicQuery {

@@ -8,7 +8,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.connection.KafkaSettings;
 
 /** Asks the cluster which replicas there are to compare, and up to where. */
 public final class ReplicaQuery {

@@ -12,9 +12,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.CommittedOffsets;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.Platform;
+import scripts.lib.core.util.Daemons;
 
 /** Follows a running program's stdout and stderr, or its log file, and collects the records that it reports. */
 public final class OutputFollower {

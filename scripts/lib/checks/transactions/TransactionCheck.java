@@ -21,7 +21,7 @@ import scripts.lib.checks.transactions.RecordedTransaction.Batch;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Contact;
+import scripts.lib.core.connection.Contact;
 import scripts.lib.core.events.EventFields;
 
 /** Compares the transactions in witness ledgers with what a read_committed consumer receives. */

@@ -23,8 +23,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.connection.Failures;
 import scripts.lib.core.os.OwnFiles;
 
 /** Implements --junit, which writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */

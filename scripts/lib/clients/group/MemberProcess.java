@@ -10,11 +10,11 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.events.MemberEvent;
+import scripts.lib.core.util.Daemons;
 
 /**
  * A member in a JVM of its own, so that it can be killed or frozen as an application's process is. It writes its events

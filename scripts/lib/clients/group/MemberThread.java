@@ -1,6 +1,6 @@
 package scripts.lib.clients.group;
 
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** A member in a thread of this JVM. */
 final class MemberThread implements RunningMember {

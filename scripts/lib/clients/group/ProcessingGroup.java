@@ -13,8 +13,8 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
-import scripts.lib.core.cli.Failures;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.connection.Failures;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 

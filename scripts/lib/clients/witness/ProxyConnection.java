@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestHeader;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.wire.ErrorResponses;
 import scripts.lib.faults.wire.InjectedError;
 import scripts.lib.faults.wire.RequestAction;

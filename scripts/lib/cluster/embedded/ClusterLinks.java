@@ -17,12 +17,12 @@ import java.util.stream.IntStream;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRouting;
 import scripts.lib.cluster.network.LinkRules;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.events.LinkEvent;
 import scripts.lib.core.os.LocalMachine;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Await;
 
 /**
  * Manages the links of a cluster that was started with {@code --links}. In such a cluster, the nodes connect to each

@@ -6,8 +6,8 @@ import java.util.*;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.NodeClient;
 import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.PortOwner;
 

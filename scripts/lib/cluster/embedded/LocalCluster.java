@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 

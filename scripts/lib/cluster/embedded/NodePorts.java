@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.cluster.network.LinkRouting;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.PortOwner;
+import scripts.lib.core.util.Await;
 
 /**
  * Checks whether a cluster's ports are free on this machine, and finds alternatives if they aren't. All ports of a

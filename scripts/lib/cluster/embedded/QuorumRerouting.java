@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Await;
 
 /**
  * Moves the metadata quorum's connections onto the links when a cluster that last ran without links starts with them.

@@ -4,10 +4,10 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.MaskedStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.util.Daemons;
 
 /** Shows how many nodes are up while a cluster starts. It writes nothing unless stderr is a terminal. */
 final class StartProgress implements AutoCloseable {

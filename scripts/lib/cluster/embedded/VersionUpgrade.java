@@ -4,12 +4,12 @@ import java.time.*;
 import java.util.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.server.common.*;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.LocalProcess;
+import scripts.lib.core.util.Await;
 
 /** Upgrades a running cluster: one node after another, and in the end what they agree to use. */
 final class VersionUpgrade {

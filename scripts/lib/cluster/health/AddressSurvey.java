@@ -18,10 +18,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.ClusterChoice;
-import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.QuorumSample;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.QuorumSample;

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.ClusterNodes;
 
 /**

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.apache.kafka.common.internals.Topic;
 import scripts.lib.cluster.health.BlockedTopic.InternalTopic;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Phrases;
 import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.util.Phrases;
 
 /** Describes what would surprise someone in a failover test, although it isn't a problem now. */
 final class FailoverNotes {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
+import scripts.lib.core.connection.Clients;
 
 /**
  * Creates the clients of a health check, with timeouts that suit the cluster.

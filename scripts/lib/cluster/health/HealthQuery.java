@@ -18,15 +18,15 @@ import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ClusterChoice;
-import scripts.lib.core.cli.ClusterObserver;
-import scripts.lib.core.cli.ConnectedAdmin;
-import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.LabCluster;
+import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.observer.ClusterObserver;
 
 /**
  * Queries a cluster's quorum, brokers and partitions, and combines the results. Once the brokers are listed, a failed

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.cluster.health.BlockedTopic.InternalTopic;
-import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.connection.KafkaSettings;
 
 /** Checks whether the cluster has enough brokers for the internal topics that it hasn't created yet. */
 final class InternalTopicQuery {

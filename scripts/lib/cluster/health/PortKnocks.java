@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
-import scripts.lib.core.cli.AwakeClock;
-import scripts.lib.core.cli.Daemons;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.AwakeClock;
+import scripts.lib.core.util.Daemons;
 
 /** Tries ports in parallel and in the background. It doesn't send a request, so no login can fail. */
 final class PortKnocks {

@@ -10,11 +10,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.ClusterObserver;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.observer.ClusterObserver;
 
 /** Watches the metadata quorum. If it has a leader, this also waits for proof that each node is alive. */
 final class QuorumQuery {

@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Phrases;
 import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.util.Phrases;
 
 /**
  * Predicts the impact of restarting a node. The node's voter and its broker are evaluated separately, because one can

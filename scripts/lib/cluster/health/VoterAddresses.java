@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeProblem.Kind;
-import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.LabCluster;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.kafka.PortState;
 
 /**

@@ -9,9 +9,9 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
-import scripts.lib.core.cli.AwakeClock;
-import scripts.lib.core.cli.NetworkClients;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.NetworkClients;
+import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.core.util.AwakeClock;
 
 /**
  * A connection to a node, with one request at a time: for the leader of the quorum, or for a broker's metadata. Not an

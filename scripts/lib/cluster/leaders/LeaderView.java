@@ -3,7 +3,7 @@ package scripts.lib.cluster.leaders;
 import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.core.cli.AwakeClock;
+import scripts.lib.core.util.AwakeClock;
 
 /** The active controller and the partitions, from answers that may be stale. Reports each change. */
 final class LeaderView {

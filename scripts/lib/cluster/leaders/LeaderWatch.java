@@ -23,12 +23,12 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
-import scripts.lib.core.cli.AwakeClock;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
+import scripts.lib.core.util.AwakeClock;
 
 /**
  * Sees each change of controller, leader and ISR within about 10 ms. It holds a connection to each controller and

@@ -18,7 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Forwards the connections from a local port to one server, inside this process. It uses the same connections as

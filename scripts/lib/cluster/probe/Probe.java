@@ -24,10 +24,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.Contact;
-import scripts.lib.core.cli.Endpoint;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.RoundTrip;
 
 /**
  * Checks everything that clients ask of a cluster, in parallel and each with a timeout.

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** Asks questions in parallel, each with a timeout, through clients that do not retry beyond it. */
 final class ProbeClients {

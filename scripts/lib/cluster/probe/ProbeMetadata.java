@@ -8,9 +8,9 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.NodeClient;
-import scripts.lib.core.cli.RoundTrip;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 

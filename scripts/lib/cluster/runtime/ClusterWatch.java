@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.leaders.LeaderWatch;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.util.Await;
 
 /** Watches the cluster beside the whole experiment, and waits for conditions. */
 public class ClusterWatch {

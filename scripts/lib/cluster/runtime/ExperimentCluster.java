@@ -18,13 +18,13 @@ import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ConnectionOptions;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.os.RunLock;
+import scripts.lib.core.util.Await;
 
 /** The cluster that an experiment runs on: brings it up, reaches its nodes, and ends only what it started. */
 public abstract class ExperimentCluster {

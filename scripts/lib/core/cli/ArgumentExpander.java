@@ -1,11 +1,13 @@
 package scripts.lib.core.cli;
 
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.util.*;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.util.TextDecoder;
 
 /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
 public class ArgumentExpander {
@@ -44,7 +46,7 @@ public class ArgumentExpander {
     List<String> read(String argument) {
         try {
             byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
-            String text = InputParser.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
+            String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
             return InputParser.splitArguments(text);
         } catch (IOException e) {
             throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");

@@ -13,6 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.util.Daemons;
 
 /**
  * The files to which the user's programs print. They are masked last, because the checks need the original text, and

@@ -21,6 +21,12 @@ import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.connection.LabCluster;
+import scripts.lib.core.util.ExitCodes;
 
 /** Gives the library's commands the parts that they share with the standalone scripts. */
 public class Cli extends ExitCodes {

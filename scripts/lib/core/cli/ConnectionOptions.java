@@ -1,6 +1,6 @@
 package scripts.lib.core.cli;
 
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
 import java.nio.file.*;
@@ -10,6 +10,10 @@ import java.util.function.*;
 import org.apache.kafka.common.config.*;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.connection.LabCluster;
+import scripts.lib.core.util.TextDecoder;
 
 /** Turns the options that select a cluster into client properties. */
 public class ConnectionOptions {
@@ -182,7 +186,7 @@ public class ConnectionOptions {
     /** Kafka's config providers replace placeholders such as ${env:NAME}. */
     Properties readCommandConfig() {
         try {
-            Properties properties = InputParser.parseProperties(Files.readAllBytes(commandConfig));
+            Properties properties = TextDecoder.parseProperties(Files.readAllBytes(commandConfig));
             properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
             properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
             return properties;

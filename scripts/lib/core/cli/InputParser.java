@@ -3,7 +3,7 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.*;
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
 import java.nio.file.*;
@@ -13,22 +13,15 @@ import java.util.function.*;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
+import scripts.lib.core.util.TextDecoder;
 
-/** Parses durations, client property files and argument files. */
+/** Parses durations, arguments and argument files. */
 public final class InputParser {
     private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
     private static final Map<String, Integer> MILLIS_PER_UNIT =
             Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
 
-    /** A decoder substitutes this character for invalid bytes. */
-    private static final String REPLACEMENT_CHARACTER = "\ufffd";
-
-    public static final String BYTE_ORDER_MARK = "\ufeff";
-
     private static final String PROTECTED_PREFIX = "kraft-lab-argument:";
-
-    /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
-    private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
     /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
     public static Duration parseDuration(String text) {
@@ -43,21 +36,6 @@ public final class InputParser {
             totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
         }
         return Duration.ofMillis(Math.round(totalMs));
-    }
-
-    /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
-    public static Properties parseProperties(byte[] bytes) throws IOException {
-        Optional<String> unicode = decodeUnicode(bytes);
-        String text = unicode.orElse(new String(bytes, ISO_8859_1));
-        Properties properties = new Properties();
-        properties.load(new StringReader(text));
-
-        // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
-        boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
-        if (isGarbled || text.contains("\0")) {
-            throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
-        }
-        return properties;
     }
 
     /** Removes the prefix with which the launcher has kept an installed JBang from changing an argument. */
@@ -76,7 +54,7 @@ public final class InputParser {
     public static List<String> expandStdin(Collection<String> arguments) {
         return arguments.stream()
                 .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
-                .map(word -> word.replace(BYTE_ORDER_MARK, ""))
+                .map(word -> word.replace(TextDecoder.BYTE_ORDER_MARK, ""))
                 .toList();
     }
 
@@ -95,12 +73,5 @@ public final class InputParser {
             arguments.add(tokens.sval);
         }
         return arguments;
-    }
-
-    /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
-    static Optional<String> decodeUnicode(byte[] bytes) {
-        String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
-        String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
-        return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
     }
 }

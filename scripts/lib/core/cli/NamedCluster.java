@@ -2,6 +2,7 @@ package scripts.lib.core.cli;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import scripts.lib.core.connection.LabCluster;
 
 /**
  * The cluster that the user has chosen with an option, a variable or a file. A command that can start its own cluster

@@ -5,7 +5,7 @@ package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.StandardOpenOption.*;
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
@@ -19,6 +19,7 @@ import java.util.function.*;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import scripts.lib.core.connection.Failures;
 
 /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
 @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)

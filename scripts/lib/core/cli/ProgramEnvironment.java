@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.core.connection.LabCluster;
 
 /**
  * Prepares the processes of the user's programs. A program inherits KAFKA_COMMAND_CONFIG only if that file belongs to

@@ -4,6 +4,7 @@ import java.io.*;
 import java.nio.ByteBuffer;
 import java.nio.channels.*;
 import java.util.concurrent.locks.LockSupport;
+import scripts.lib.core.util.Daemons;
 
 /**
  * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still

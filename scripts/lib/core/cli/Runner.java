@@ -1,6 +1,6 @@
 package scripts.lib.core.cli;
 
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
 import java.net.*;
@@ -11,6 +11,9 @@ import java.util.function.*;
 import java.util.regex.*;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.connection.LabCluster;
 
 /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
 public final class Runner {

@@ -3,7 +3,8 @@ package scripts.lib.core.cli;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.function.IntSupplier;
-import scripts.lib.core.cli.ExitCodes.Exit;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /**
  * Calls into a standalone script. Each of those scripts is self-contained, so it has its own {@code Exit} class, which

@@ -1,2 +1,2 @@
-/** Options, exit codes and terminal output, including the classes that are copied into the standalone scripts. */
+/** The command line: options, help, terminal output, and the masking of secrets in that output. */
 package scripts.lib.core.cli;

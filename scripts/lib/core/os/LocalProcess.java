@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.util.Daemons;
 
 /** Processes of this machine: which of them is a given one, which has a word on its command line, and their end. */
 public final class LocalProcess {

@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.util.Await;
 
 /** A process and all processes that it starts, including those whose parents have exited. This class is thread-safe. */
 public final class ProcessTree implements Program {

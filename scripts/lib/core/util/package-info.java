@@ -1,2 +1,2 @@
-/** Small value types without dependencies on other packages. */
+/** Exit codes, waits, threads and small value types. Nothing here depends on another package. */
 package scripts.lib.core.util;

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.TextDecoder;
 
 /** Appends entries to a history. This class is thread-safe. */
 public final class HistoryFile implements Consumer<Entry>, Closeable {
@@ -160,7 +160,7 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
                 lineNumber++;
                 position += line.getBytes(UTF_8).length + 1;
                 String next = lines.readLine();
-                String entry = lineNumber == 1 ? line.replaceFirst("^" + InputParser.BYTE_ORDER_MARK, "") : line;
+                String entry = lineNumber == 1 ? line.replaceFirst("^" + TextDecoder.BYTE_ORDER_MARK, "") : line;
                 decode(entry, next == null, codec).ifPresent(visitor);
                 line = next;
             }

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.InputTable;
 

@@ -18,11 +18,11 @@ import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.CapturedLogs;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.RunLock;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 

@@ -11,7 +11,7 @@ import scripts.lib.cluster.runtime.BrokerSettings;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Contact;
+import scripts.lib.core.connection.Contact;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.scenario.LabScenario;
 

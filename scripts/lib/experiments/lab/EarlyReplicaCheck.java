@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Compares the replicas on another core while the lab's other checks run. Only a pass is kept. After any other result,

@@ -16,12 +16,12 @@ import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.engine.StepCount;
 
 /**

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.LoadLedger;
-import scripts.lib.core.cli.Await;
+import scripts.lib.core.util.Await;
 
 /**
  * Waits until the followers have copied the load test's records. The load test uses acks=1, so an immediate fault could

@@ -13,8 +13,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Await;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.workload.TransactionalProducer;
 

@@ -26,7 +26,7 @@ import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.connection.KafkaSettings;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Workload;

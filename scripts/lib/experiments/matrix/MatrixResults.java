@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.*;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.TextDecoder;
 
 /**
  * Stores the runs of a matrix in its output directory, so that the same command can resume. Each run is a line of
@@ -105,7 +105,7 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
     public void requireSame(String condition, String value) throws IOException {
         Path file = path.resolve(CONDITIONS);
         Properties stored =
-                Files.exists(file) ? InputParser.parseProperties(Files.readAllBytes(file)) : new Properties();
+                Files.exists(file) ? TextDecoder.parseProperties(Files.readAllBytes(file)) : new Properties();
         String key = lines.getFileName() + "." + condition.replaceFirst("^--", "");
         String masked = secrets.hideInOwnText(value);
         String before = stored.getProperty(key, masked);

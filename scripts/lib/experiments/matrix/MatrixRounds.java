@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.util.Daemons;
 
 /** Does the runs of a matrix one after the other, with a progress bar, and keeps each in the folder. */
 public final class MatrixRounds implements AutoCloseable {

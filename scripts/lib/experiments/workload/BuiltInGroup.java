@@ -13,9 +13,9 @@ import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.MemberProcess;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.MemberEvent;
+import scripts.lib.core.util.Await;
 import scripts.lib.faults.model.MemberFault;
 
 /**

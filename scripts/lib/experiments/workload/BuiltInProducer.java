@@ -24,10 +24,10 @@ import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
-import scripts.lib.core.cli.Contact;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.util.Await;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 

@@ -14,11 +14,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.NodeClient;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.Await;
 
 /** Keeps an experiment from passing if the user's kill or start command has succeeded without an effect. */
 public final class CommandEvidence {

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.cluster.embedded.LocalNode;
-import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.connection.KafkaSettings;
 
 /**
  * What Kafka promises to flush of a topic. By default that is nothing: it acknowledges before it flushes, and leaves

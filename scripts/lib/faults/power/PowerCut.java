@@ -13,9 +13,9 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
-import scripts.lib.core.cli.ConnectedAdmin;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.OwnFiles;
 
 /** Kills nodes of the embedded cluster, and takes from their disks what was not certainly flushed. */

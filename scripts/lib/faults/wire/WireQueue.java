@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Sends one connection's requests to the broker in order, and holds back the requests that a fault delays. If too many

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** Reads lines on a background thread, so that Ctrl-C can interrupt a caller that is waiting for input. */
 final class InterruptibleLineReader {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import scripts.ResilientProducer.Backlog;
-import scripts.lib.core.cli.Daemons;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Prints the number of acknowledged records, the maximum latency and the producer's backlog once per second during a

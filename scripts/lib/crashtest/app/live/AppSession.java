@@ -12,7 +12,7 @@ import org.apache.kafka.common.KafkaFuture;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.app.InputProgress;
 import scripts.lib.crashtest.app.InputTopics;

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** The threads that feed, supervise and watch an application. This class is thread-safe. */
 final class BackgroundTasks {

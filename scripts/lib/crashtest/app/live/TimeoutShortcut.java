@@ -14,7 +14,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.KillNode;
 import scripts.lib.checks.log.NodeConnection;
-import scripts.lib.core.cli.Await;
+import scripts.lib.core.util.Await;
 
 /**
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45

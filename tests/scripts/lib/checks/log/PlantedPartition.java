@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import picocli.CommandLine.Mixin;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Clients;
+import scripts.lib.core.connection.Clients;
 import support.TestCluster;
 
 /** A mock cluster with three brokers and one partition. Register it as an extension, which stops the brokers. */

@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
-import scripts.lib.core.cli.Daemons;
+import scripts.lib.core.util.Daemons;
 
 /** A mock broker that serves its own copy of a {@link PlantedPartition}, which may differ from the other copies. */
 public final class PlantedReplica implements AutoCloseable {

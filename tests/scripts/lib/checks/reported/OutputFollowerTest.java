@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.core.cli.Await;
+import scripts.lib.core.util.Await;
 import support.TestCluster;
 
 /** Tests that a follower reports every reason why it may have missed lines. */

@@ -8,8 +8,8 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.*;
-import scripts.lib.core.cli.AwakeClock;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.util.AwakeClock;
 import support.TestCluster;
 
 /** Tests which answers of brokers about the active controller are trusted. They are planted in the order of arrival. */

@@ -13,6 +13,9 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler;
 import org.junit.jupiter.api.Test;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
 
 /** A waiting command creates a client for each attempt, and must not ask the identity provider each time. */

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import scripts.lib.core.util.Daemons;
 import support.TestCluster;
 
 /** Tests the order and the error handling of background event writes. */

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.core.cli.Await;
 import scripts.lib.core.os.TcpSockets;
+import scripts.lib.core.util.Await;
 import scripts.lib.crashtest.input.HttpInput;
 
 class AppStartupTest {

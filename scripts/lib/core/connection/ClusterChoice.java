@@ -1,7 +1,7 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static java.util.stream.Collectors.*;
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.util.*;
 import java.util.concurrent.*;
@@ -22,7 +22,7 @@ public final class ClusterChoice {
         }
     }
 
-    void requireOnly(NodeView view) {
+    public void requireOnly(NodeView view) {
         if (views.values().stream().anyMatch(view::isOtherCluster)) {
             var ids = views.keySet().stream()
                     .map(at -> at + " has the ID " + views.get(at).clusterId());
@@ -31,7 +31,7 @@ public final class ClusterChoice {
     }
 
     /** A cluster is meant if it alone advertises all of the addresses, and serves at least half of them. */
-    boolean isMeant(NodeView view) {
+    public boolean isMeant(NodeView view) {
         List<NodeView> others =
                 views.values().stream().filter(view::isOtherCluster).toList();
         return advertisesAll(view)

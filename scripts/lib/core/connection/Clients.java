@@ -3,10 +3,10 @@
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS org.slf4j:slf4j-simple:1.7.36
 
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static java.util.stream.Collectors.*;
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.time.*;
 import java.util.*;

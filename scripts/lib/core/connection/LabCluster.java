@@ -1,17 +1,18 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.TextDecoder;
 
 /** Locates the lab's own cluster, which the commands use unless the user names another. */
 public final class LabCluster {
     public static final String DEFAULT_ADDRESSES = "localhost:29192,localhost:29292,localhost:29392";
-    static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
+    public static final Optional<String> CHOSEN_HOME = Optional.ofNullable(System.getenv("KRAFT_LAB_HOME"));
     private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
-    static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
+    public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
     /**
      * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
@@ -44,9 +45,9 @@ public final class LabCluster {
                 .toList();
     }
 
-    static String addresses() {
+    public static String addresses() {
         try {
-            Properties client = InputParser.parseProperties(Files.readAllBytes(CLIENT_FILE));
+            Properties client = TextDecoder.parseProperties(Files.readAllBytes(CLIENT_FILE));
             return client.getProperty("bootstrap.servers", DEFAULT_ADDRESSES);
         } catch (IOException e) {
             // A cluster with the default ports doesn't need this file.
@@ -55,7 +56,7 @@ public final class LabCluster {
     }
 
     /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
-    static boolean isRunning() {
+    public static boolean isRunning() {
         File[] directories = CLIENT_FILE.getParent().toFile().listFiles();
         return directories != null && Arrays.stream(directories).anyMatch(LabCluster::hasProcess)
                 || CHOSEN_HOME.isEmpty()

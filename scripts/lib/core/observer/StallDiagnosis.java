@@ -1,6 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.observer;
 
 import java.time.*;
 import java.util.*;
@@ -11,6 +11,10 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.Acks;
 import scripts.lib.core.kafka.AffectedPartition;
 import scripts.lib.core.kafka.ClusterNodes;
@@ -19,6 +23,7 @@ import scripts.lib.core.kafka.MinIsrs;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PartitionState;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.Phrases;
 
 /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
 public final class StallDiagnosis {

@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

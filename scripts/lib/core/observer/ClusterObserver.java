@@ -1,6 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.observer;
 
 import java.time.*;
 import java.util.*;
@@ -12,6 +12,12 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.LabCluster;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.ClusterJudge;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
@@ -20,6 +26,7 @@ import scripts.lib.core.kafka.Observations;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.kafka.QuorumStatus;
+import scripts.lib.core.util.AwakeClock;
 
 /**
  * Asks the nodes and the quorum, and records the results for {@link ClusterJudge}. It keeps one connection to each

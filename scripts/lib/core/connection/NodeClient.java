@@ -1,6 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import java.io.*;
 import java.net.*;
@@ -22,6 +22,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.AwakeClock;
+import scripts.lib.core.util.Daemons;
 
 /**
  * A lasting connection to one node, through Kafka's own network client with the user's settings. An admin client
@@ -50,7 +52,7 @@ public final class NodeClient implements AutoCloseable {
     private final NetworkClient network;
 
     /** Whether the node has ever accepted these settings. */
-    boolean wasServed;
+    public boolean wasServed;
 
     private boolean hasFailedToConnect;
 

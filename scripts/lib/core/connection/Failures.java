@@ -1,6 +1,6 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -75,7 +75,7 @@ public final class Failures {
         return rootCause(e).getClass().getSimpleName() + ": " + rootCause(e).getMessage();
     }
 
-    static Throwable rootCause(Throwable e) {
+    public static Throwable rootCause(Throwable e) {
         return e.getCause() == null ? e : rootCause(e.getCause());
     }
 }

@@ -1,6 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import java.util.List;
 import java.util.Properties;

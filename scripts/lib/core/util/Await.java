@@ -1,9 +1,12 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.util;
+
+import static scripts.lib.core.util.ExitCodes.MISSED;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Waits for conditions, and notices when a task has died on which they depend. */
 public final class Await {
@@ -26,7 +29,7 @@ public final class Await {
         long deadline = System.nanoTime() + limit.toNanos();
         while (!condition.call()) {
             requireAlive(task);
-            if (System.nanoTime() - deadline > 0) throw new Cli.Exit(Cli.MISSED, late.get());
+            if (System.nanoTime() - deadline > 0) throw new Exit(MISSED, late.get());
             Thread.sleep(LOOK_MS);
         }
     }

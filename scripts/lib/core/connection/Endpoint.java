@@ -1,6 +1,6 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
 import java.net.*;

@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,6 +22,7 @@ import scripts.KillNode;
 import scripts.ReachTest;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.QuorumStatus;
+import scripts.lib.core.observer.ClusterObserver;
 import support.PlantedBrokers;
 import support.TestCluster;
 

@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.util;
 
 import static java.util.stream.Collectors.*;
 

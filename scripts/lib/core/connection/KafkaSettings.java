@@ -1,11 +1,14 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
+
+import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
 
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Reads the settings of a topic or a broker. A broker may omit any setting, or report it without a value. */
 public final class KafkaSettings {
@@ -22,9 +25,8 @@ public final class KafkaSettings {
                 .findFirst();
     }
 
-    /** @throws Cli.Exit if the broker doesn't report the setting */
+    /** @throws Exit if the broker doesn't report the setting */
     public static String require(Config config, String name) {
-        return find(config, name)
-                .orElseThrow(() -> new Cli.Exit(Cli.INCOMPLETE, "The broker doesn't report " + name + "."));
+        return find(config, name).orElseThrow(() -> new Exit(INCOMPLETE, "The broker doesn't report " + name + "."));
     }
 }

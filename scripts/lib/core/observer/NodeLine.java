@@ -1,10 +1,15 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.observer;
 
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import org.apache.kafka.common.Node;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.AwakeClock;
+import scripts.lib.core.util.Daemons;
 
 /** Sends one request at a time to a node, on its own thread, so that a silent node delays no other. */
 public final class NodeLine {

@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
@@ -19,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.FindController;
 import scripts.ReachTest;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import scripts.lib.core.kafka.PortState;
 import support.TestCluster;
 

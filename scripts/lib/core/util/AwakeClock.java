@@ -1,4 +1,4 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.util;
 
 import java.util.concurrent.locks.LockSupport;
 

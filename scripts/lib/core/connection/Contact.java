@@ -1,7 +1,7 @@
-package scripts.lib.core.cli;
+package scripts.lib.core.connection;
 
 import static java.util.stream.Collectors.*;
-import static scripts.lib.core.cli.ExitCodes.*;
+import static scripts.lib.core.util.ExitCodes.*;
 
 import java.util.*;
 import java.util.concurrent.*;
@@ -11,6 +11,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.AwakeClock;
+import scripts.lib.core.util.Daemons;
 
 /**
  * A node that has responded to Kafka's client. Every command connects this way. A paused broker looks just like a

@@ -1,0 +1,45 @@
+package scripts.lib.core.util;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.Optional;
+import java.util.Properties;
+
+/** Decodes a user's file, whichever encoding the editor has chosen. */
+public final class TextDecoder {
+    /** A decoder substitutes this character for invalid bytes. */
+    private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+    public static final String BYTE_ORDER_MARK = "\ufeff";
+
+    /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+    private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+    private TextDecoder() {}
+
+    /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
+    public static Properties parseProperties(byte[] bytes) throws IOException {
+        Optional<String> unicode = decodeUnicode(bytes);
+        String text = unicode.orElse(new String(bytes, ISO_8859_1));
+        Properties properties = new Properties();
+        properties.load(new StringReader(text));
+
+        // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+        boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
+        if (isGarbled || text.contains("\0")) {
+            throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+        }
+        return properties;
+    }
+
+    /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
+    public static Optional<String> decodeUnicode(byte[] bytes) {
+        String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+        String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
+        return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
+    }
+}

@@ -178,13 +178,9 @@
             <!-- CodecLibraries compiles these when a run needs them. -->
             <exclude>scripts/codecs/**</exclude>
           </excludes>
-          <!-- The formatter and the linter have libraries of their own, so only JBang builds them. -->
+          <!-- The linter has libraries of its own, so only JBang builds it. -->
           <testExcludes>
             <testExclude>Compile.java</testExclude>
-            <testExclude>Format.java</testExclude>
-            <testExclude>Pom.java</testExclude>
-            <testExclude>SharedCode.java</testExclude>
-            <testExclude>SourceLists.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>

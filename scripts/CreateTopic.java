@@ -1,11 +1,14 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
+// This file is yours to copy and change. It runs alone in any directory.
+// A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
+// The formatter notices an edit by this checksum: 82080665
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
+//DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
 //DESCRIPTION Creates a topic and waits until every partition has a leader and a full ISR
 
 package scripts;
@@ -29,7 +32,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
-import javax.net.ssl.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Config;
@@ -160,7 +162,7 @@ public class CreateTopic implements Callable<Integer> {
         runner.expander = new ArgumentExpander() {
             /** The default topic is the wrong substitute for an empty list of topics. */
             @Override
-            List<String> read(String argument) {
+            protected List<String> read(String argument) {
                 List<String> stored = super.read(argument);
                 if (stored.isEmpty()) {
                     emptyArgumentFiles.add(argument);
@@ -173,12 +175,12 @@ public class CreateTopic implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Settings settings = settings();
+        Creator.Settings settings = settings();
         Clients clients = connection.resolve(output::say);
         connection.announceCluster(output::say);
         output.requireWritableEvents();
 
-        Report report = new Report();
+        TopicReport report = new TopicReport(output, connection, settings, topicArguments, topicOption);
         try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
             Creator creator = new Creator(client, clients, settings, report);
             if (dryRun) {
@@ -191,14 +193,85 @@ public class CreateTopic implements Callable<Integer> {
             String caveat = dryRun ? "" : " That doesn't cancel the request to create the topics.";
             throw new Exit(INTERRUPTED, "Interrupted." + caveat);
         } finally {
-            report.printTable(settings.topics);
+            report.printTable();
         }
         return OK;
     }
 
-    // ---- The engine ----
+    private Creator.Settings settings() {
+        String scope = "create-topic only creates topics. ";
+        if (modifies) {
+            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
+        }
+        if (inspects) {
+            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
+                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
+            throw new Exit(USAGE, scope + advice);
+        }
 
-    public record Settings(List<String> topics, Layout layout, boolean acceptsExisting, Duration timeout) {}
+        requireCount("--partitions", partitions);
+        requireCount("--replication-factor", replicationFactor);
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        var layout = new TopicLayout(
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+        return new Creator.Settings(topicNames(), layout, ifNotExists, connection.timeout);
+    }
+
+    private static void requireCount(String option, Number count) {
+        if (count != null && count.intValue() < 1 && count.intValue() != -1) {
+            throw new Exit(USAGE, option + " must be at least 1, or -1 for the broker's default.");
+        }
+    }
+
+    private List<String> topicNames() {
+        Set<String> named = topicArguments.isEmpty() ? topicOption : new LinkedHashSet<>(topicArguments);
+        topicArguments.forEach(CreateTopic::rejectStrayArgument);
+        if (!topicOption.isEmpty() && !topicOption.equals(named)) {
+            String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
+                    + String.join(", ", topicOption) + ")";
+            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
+        }
+        if (named.isEmpty() && emptyArgumentFiles.isEmpty()) {
+            return List.of("test_topic");
+        }
+
+        List<String> names = InputParser.expandStdin(named).stream().distinct().toList();
+        if (names.isEmpty()) {
+            String source = named.isEmpty() ? emptyArgumentFiles.get(0) : "stdin";
+            throw new Exit(USAGE, "No topic was named, because " + source + " is empty. Nothing was created.");
+        }
+        names.forEach(CreateTopic::rejectStrayArgument);
+        return names;
+    }
+
+    /** Such an argument wasn't meant as a topic, so the real topics would be created with the wrong settings. */
+    private static void rejectStrayArgument(String argument) {
+        String problem = "'" + argument + "' isn't a topic name, so nothing was created. ";
+        if (argument.contains("=")) {
+            throw new Exit(USAGE, problem + "Repeat --config for each setting.");
+        } else if (argument.startsWith("@")) {
+            throw new Exit(USAGE, problem + "The file " + argument.substring(1) + " can't be read.");
+        } else if (argument.isBlank() || argument.matches("[\\p{Pd}&&[^-]].*")) {
+            throw new Exit(USAGE, problem + "Check the command for an empty variable or a typographic dash.");
+        }
+    }
+
+    private List<List<Integer>> parseAssignment() {
+        if (partitions != null || replicationFactor != null) {
+            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
+        }
+
+        List<List<Integer>> assignment = new ArrayList<>();
+        for (String brokers : replicaAssignment.replace(" ", "").split(",", -1)) {
+            if (!brokers.matches("\\d{1,9}(:\\d{1,9})*")) {
+                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
+            }
+            assignment.add(Stream.of(brokers.split(":")).map(Integer::valueOf).toList());
+        }
+        return assignment;
+    }
+
+    // ---- The engine ----
 
     /** Creates topics with one request, and waits for each in turn. The timeout applies to each topic. */
     public static final class Creator {
@@ -219,7 +292,7 @@ public class CreateTopic implements Callable<Integer> {
         private final Listener listener;
 
         /** The topics that exist, but aren't known to be in sync yet. */
-        private final Map<String, Origin> pending = new LinkedHashMap<>();
+        private final Map<String, ReadyTopic.Origin> pending = new LinkedHashMap<>();
 
         private final List<RuntimeException> failures = new ArrayList<>();
 
@@ -271,8 +344,8 @@ public class CreateTopic implements Callable<Integer> {
             for (String topic : settings.topics) {
                 deadlineMs = elapsedMs() + timeoutMs;
                 try {
-                    Origin origin = awaitCreation(topic, responses);
-                    if (origin != Origin.CREATED) {
+                    ReadyTopic.Origin origin = awaitCreation(topic, responses);
+                    if (origin != ReadyTopic.Origin.CREATED) {
                         checkExisting(topic, origin);
                     }
                     pending.put(topic, origin);
@@ -303,7 +376,7 @@ public class CreateTopic implements Callable<Integer> {
             List<ReadyTopic> ready = new ArrayList<>();
             for (String name : List.copyOf(pending.keySet())) {
                 List<TopicPartitionInfo> found = awaitInSync(name);
-                var partitions = found.stream().map(Partition::of).toList();
+                var partitions = found.stream().map(ReadyTopic.Partition::of).toList();
                 var topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs(), silentFollowers(found));
                 ready.add(topic);
                 listener.onReady(topic);
@@ -318,7 +391,8 @@ public class CreateTopic implements Callable<Integer> {
                     topics, new CreateTopicsOptions().timeoutMs(requestMs).validateOnly(validatesOnly));
         }
 
-        private Origin awaitCreation(String topic, CreateTopicsResult firstResponse) throws InterruptedException {
+        private ReadyTopic.Origin awaitCreation(String topic, CreateTopicsResult firstResponse)
+                throws InterruptedException {
             CreateTopicsResult response = firstResponse;
             for (int attempt = 1; ; attempt++) {
                 try {
@@ -326,9 +400,9 @@ public class CreateTopic implements Callable<Integer> {
                     if (validatesOnly) {
                         listener.onValid(planOf(topic, response));
                     }
-                    return Origin.CREATED;
+                    return ReadyTopic.Origin.CREATED;
                 } catch (TopicExistsException e) {
-                    return attempt == 1 || validatesOnly ? Origin.EXISTED : Origin.UNKNOWN;
+                    return attempt == 1 || validatesOnly ? ReadyTopic.Origin.EXISTED : ReadyTopic.Origin.UNKNOWN;
                 } catch (InvalidReplicationFactorException e) {
                     throw cannotPlaceReplicas(topic, e);
                 } catch (AuthorizationException e) {
@@ -357,7 +431,7 @@ public class CreateTopic implements Callable<Integer> {
                 return new TopicPlan(
                         topic, false, get(response.numPartitions(topic)), get(response.replicationFactor(topic)));
             } catch (AuthorizationException | UnsupportedVersionException e) {
-                List<List<Integer>> assignment = settings.layout.assignment;
+                List<List<Integer>> assignment = settings.layout.assignment();
                 NewTopic requested = settings.layout.toNewTopic(topic);
                 return assignment.isEmpty()
                         ? new TopicPlan(topic, false, requested.numPartitions(), requested.replicationFactor())
@@ -379,7 +453,7 @@ public class CreateTopic implements Callable<Integer> {
             do {
                 try {
                     partitions = describe(topic);
-                    if (partitions.stream().map(Partition::of).allMatch(Partition::hasFullIsr)) {
+                    if (partitions.stream().map(ReadyTopic.Partition::of).allMatch(ReadyTopic.Partition::hasFullIsr)) {
                         askLeaders(topic, partitions, leaderTimeoutMs);
                         if (describe(topic).equals(partitions)) {
                             return partitions;
@@ -444,15 +518,16 @@ public class CreateTopic implements Callable<Integer> {
             return ClusterNodes.ids(followers);
         }
 
-        private void checkExisting(String topic, Origin origin) throws InterruptedException {
+        private void checkExisting(String topic, ReadyTopic.Origin origin) throws InterruptedException {
             var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            var partitions = describe(topic).stream().map(Partition::of).toList();
+            var partitions =
+                    describe(topic).stream().map(ReadyTopic.Partition::of).toList();
             var configs =
                     retry(ms -> admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(ms))
                             .all());
 
             // After a lost response, the topic can be this command's own only if it has the defaults too.
-            Layout expected = origin == Origin.UNKNOWN && !settings.acceptsExisting
+            TopicLayout expected = origin == ReadyTopic.Origin.UNKNOWN && !settings.acceptsExisting
                     ? settings.layout.withDefaults()
                     : settings.layout;
             List<String> differences = expected.differences(partitions, configs.get(resource));
@@ -460,7 +535,7 @@ public class CreateTopic implements Callable<Integer> {
             if (!differences.isEmpty()) {
                 throw new Exit(FAILED, exists + " with a different layout: " + String.join("; ", differences) + ".");
             }
-            if (origin == Origin.EXISTED && !settings.acceptsExisting) {
+            if (origin == ReadyTopic.Origin.EXISTED && !settings.acceptsExisting) {
                 throw new Exit(FAILED, exists + ". Pass --if-not-exists to accept an existing topic.");
             }
             if (validatesOnly) {
@@ -468,7 +543,7 @@ public class CreateTopic implements Callable<Integer> {
                         topic,
                         true,
                         partitions.size(),
-                        partitions.get(0).replicas.size()));
+                        partitions.get(0).replicas().size()));
             }
         }
 
@@ -495,7 +570,7 @@ public class CreateTopic implements Callable<Integer> {
                 String message = "No active controller responded" + (isLate() ? " within " + timeoutMs + " ms" : "")
                         + " to the request to create topic " + topic + ". The command can reach " + responding.size()
                         + " of " + nodes.size() + (nodes.size() == 1 ? " node (" : " nodes (")
-                        + nodeList(ClusterNodes.ids(responding))
+                        + Phrases.nodeList(ClusterNodes.ids(responding))
                         + "). The topic hasn't been created"
                         + (validatesOnly ? "." : ", but the request may still take effect later.");
                 throw new Exit(NO_CONTROLLER, message);
@@ -531,9 +606,9 @@ public class CreateTopic implements Callable<Integer> {
 
         private Exit notInSync(String topic, List<TopicPartitionInfo> partitions, String otherProblem) {
             List<String> behind = partitions.stream()
-                    .map(Partition::of)
+                    .map(ReadyTopic.Partition::of)
                     .filter(partition -> !partition.hasFullIsr())
-                    .map(Partition::describe)
+                    .map(ReadyTopic.Partition::describe)
                     .toList();
             String reason =
                     behind.isEmpty() ? otherProblem : "It is waiting for " + Phrases.firstOf(behind, MAX_LISTED) + ".";
@@ -595,6 +670,24 @@ public class CreateTopic implements Callable<Integer> {
                 longestAttemptMs = Math.min(longestAttemptMs * 3 / 2, timeoutMs);
             }
         }
+
+        public record Settings(List<String> topics, TopicLayout layout, boolean acceptsExisting, Duration timeout) {}
+
+        public interface Listener {
+            void onReady(ReadyTopic topic);
+
+            /** A validation reports each acceptable topic here. */
+            default void onValid(TopicPlan topic) {}
+
+            /** The topics exist, but their replicas on these brokers aren't available. */
+            default void onBrokersDown(Map<String, ReadyTopic.Origin> topics, List<Integer> brokers) {}
+
+            /** Only the first failure is thrown. */
+            default void onFurtherRejection(RuntimeException rejection) {}
+        }
+
+        /** The result of a dry run. A count of -1 is a default that the broker doesn't reveal. */
+        public record TopicPlan(String topic, boolean exists, int partitions, int replicationFactor) {}
     }
 
     /**
@@ -603,7 +696,7 @@ public class CreateTopic implements Callable<Integer> {
      *
      * @param assignment the broker IDs of each partition, or an empty list to let the controller choose them
      */
-    public record Layout(
+    public record TopicLayout(
             Optional<Integer> partitions,
             Optional<Short> replicationFactor,
             List<List<Integer>> assignment,
@@ -611,10 +704,10 @@ public class CreateTopic implements Callable<Integer> {
         private static final int DEFAULT_PARTITIONS = 8;
         private static final short DEFAULT_REPLICATION_FACTOR = 3;
 
-        Layout withDefaults() {
+        TopicLayout withDefaults() {
             var count = Optional.of(partitions.orElse(DEFAULT_PARTITIONS));
             var factor = Optional.of(replicationFactor.orElse(DEFAULT_REPLICATION_FACTOR));
-            return assignment.isEmpty() ? new Layout(count, factor, assignment, configs) : this;
+            return assignment.isEmpty() ? new TopicLayout(count, factor, assignment, configs) : this;
         }
 
         NewTopic toNewTopic(String name) {
@@ -627,8 +720,8 @@ public class CreateTopic implements Callable<Integer> {
             return new NewTopic(name, byPartition).configs(configs);
         }
 
-        List<String> differences(List<Partition> actual, Config actualConfig) {
-            var replicas = actual.stream().map(Partition::replicas).toList();
+        List<String> differences(List<ReadyTopic.Partition> actual, Config actualConfig) {
+            var replicas = actual.stream().map(ReadyTopic.Partition::replicas).toList();
             Set<Integer> factors = replicas.stream().map(List::size).collect(toCollection(TreeSet::new));
             int count = partitions.orElse(-1);
             int factor = replicationFactor.orElse((short) -1);
@@ -638,7 +731,7 @@ public class CreateTopic implements Callable<Integer> {
                 differences.add("the partition count is " + actual.size() + " instead of " + count);
             }
             if (factor != -1 && !factors.equals(Set.of(factor))) {
-                differences.add("the replication factor is " + commas(factors) + " instead of " + factor);
+                differences.add("the replication factor is " + Phrases.commas(factors) + " instead of " + factor);
             }
             if (!assignment.isEmpty() && !assignment.equals(replicas)) {
                 differences.add("the replica assignment is " + replicas + " instead of " + assignment);
@@ -668,141 +761,74 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    public interface Listener {
-        void onReady(ReadyTopic topic);
-
-        /** A validation reports each acceptable topic here. */
-        default void onValid(TopicPlan topic) {}
-
-        /** The topics exist, but their replicas on these brokers aren't available. */
-        default void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {}
-
-        /** Only the first failure is thrown. */
-        default void onFurtherRejection(RuntimeException rejection) {}
-    }
-
-    /** The origin is unknown if the topic exists after a request that got no response. */
-    public enum Origin {
-        CREATED,
-        EXISTED,
-        UNKNOWN
-    }
-
-    /** The result of a dry run. A count of -1 is a default that the broker doesn't reveal. */
-    public record TopicPlan(String topic, boolean exists, int partitions, int replicationFactor) {}
-
+    /** A topic whose partitions all have a leader and a full ISR. */
     public record ReadyTopic(
-            String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {}
+            String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {
 
-    public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
-        static Partition of(TopicPartitionInfo info) {
-            int leader = info.leader() == null ? -1 : info.leader().id();
-            List<Integer> replicas = ClusterNodes.ids(info.replicas());
-            return new Partition(info.partition(), leader, replicas, ClusterNodes.ids(info.isr()));
+        /** The origin is unknown if the topic exists after a request that got no response. */
+        public enum Origin {
+            CREATED,
+            EXISTED,
+            UNKNOWN
         }
 
-        boolean hasFullIsr() {
-            return leader >= 0 && isr.size() == replicas.size();
-        }
-
-        String describe() {
-            String led = leader < 0 ? "no leader" : "leader " + leader;
-            return "partition " + partition + " (" + led + ", ISR " + commas(isr) + " of " + commas(replicas) + ")";
-        }
-    }
-
-    // ---- From the options to the settings ----
-
-    private Settings settings() {
-        String scope = "create-topic only creates topics. ";
-        if (modifies) {
-            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
-        }
-        if (inspects) {
-            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
-                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
-            throw new Exit(USAGE, scope + advice);
-        }
-
-        requireCount("--partitions", partitions);
-        requireCount("--replication-factor", replicationFactor);
-        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
-        var layout = new Layout(
-                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
-        return new Settings(topicNames(), layout, ifNotExists, connection.timeout);
-    }
-
-    private static void requireCount(String option, Number count) {
-        if (count != null && count.intValue() < 1 && count.intValue() != -1) {
-            throw new Exit(USAGE, option + " must be at least 1, or -1 for the broker's default.");
-        }
-    }
-
-    private List<String> topicNames() {
-        Set<String> named = topicArguments.isEmpty() ? topicOption : new LinkedHashSet<>(topicArguments);
-        topicArguments.forEach(CreateTopic::rejectStrayArgument);
-        if (!topicOption.isEmpty() && !topicOption.equals(named)) {
-            String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
-                    + String.join(", ", topicOption) + ")";
-            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
-        }
-        if (named.isEmpty() && emptyArgumentFiles.isEmpty()) {
-            return List.of("test_topic");
-        }
-
-        List<String> names = InputParser.expandStdin(named).stream().distinct().toList();
-        if (names.isEmpty()) {
-            String source = named.isEmpty() ? emptyArgumentFiles.get(0) : "stdin";
-            throw new Exit(USAGE, "No topic was named, because " + source + " is empty. Nothing was created.");
-        }
-        names.forEach(CreateTopic::rejectStrayArgument);
-        return names;
-    }
-
-    /** Such an argument wasn't meant as a topic, so the real topics would be created with the wrong settings. */
-    private static void rejectStrayArgument(String argument) {
-        String problem = "'" + argument + "' isn't a topic name, so nothing was created. ";
-        if (argument.contains("=")) {
-            throw new Exit(USAGE, problem + "Repeat --config for each setting.");
-        } else if (argument.startsWith("@")) {
-            throw new Exit(USAGE, problem + "The file " + argument.substring(1) + " can't be read.");
-        } else if (argument.isBlank() || argument.matches("[\\p{Pd}&&[^-]].*")) {
-            throw new Exit(USAGE, problem + "Check the command for an empty variable or a typographic dash.");
-        }
-    }
-
-    private List<List<Integer>> parseAssignment() {
-        if (partitions != null || replicationFactor != null) {
-            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
-        }
-
-        List<List<Integer>> assignment = new ArrayList<>();
-        for (String brokers : replicaAssignment.replace(" ", "").split(",", -1)) {
-            if (!brokers.matches("\\d{1,9}(:\\d{1,9})*")) {
-                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
+        public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
+            static Partition of(TopicPartitionInfo info) {
+                int leader = info.leader() == null ? -1 : info.leader().id();
+                List<Integer> replicas = ClusterNodes.ids(info.replicas());
+                return new Partition(info.partition(), leader, replicas, ClusterNodes.ids(info.isr()));
             }
-            assignment.add(Stream.of(brokers.split(":")).map(Integer::valueOf).toList());
+
+            boolean hasFullIsr() {
+                return leader >= 0 && isr.size() == replicas.size();
+            }
+
+            String describe() {
+                String led = leader < 0 ? "no leader" : "leader " + leader;
+                return "partition " + partition + " (" + led + ", ISR " + Phrases.commas(isr) + " of "
+                        + Phrases.commas(replicas) + ")";
+            }
         }
-        return assignment;
     }
 
     // ---- The output ----
 
-    record TopicEvent(String topic, boolean created, Map<String, String> configs, List<?> partitions, long ms) {}
-
-    private final class Report implements Listener {
+    /** Prints what happens to each topic, and writes the events. */
+    static final class TopicReport implements Creator.Listener {
+        private final Output output;
+        private final ConnectionOptions connection;
+        private final Creator.Settings settings;
+        private final List<String> topicArguments;
+        private final Set<String> topicOption;
         private final List<ReadyTopic> ready = new ArrayList<>();
+
+        /** The last two arguments are the topics as the user typed them, which decides the advice and the columns. */
+        TopicReport(
+                Output output,
+                ConnectionOptions connection,
+                Creator.Settings settings,
+                List<String> topicArguments,
+                Set<String> topicOption) {
+            this.output = output;
+            this.connection = connection;
+            this.settings = settings;
+            this.topicArguments = topicArguments;
+            this.topicOption = topicOption;
+        }
 
         @Override
         public void onReady(ReadyTopic topic) {
-            boolean isCreated = topic.origin == Origin.CREATED;
-            String state = topic.silentFollowers.isEmpty()
-                    ? "All replicas were in sync after " + topic.elapsedMs + " ms."
-                    : "The metadata shows a full ISR, but " + nodeList(topic.silentFollowers) + " can't be reached.";
-            output.say(outcome(topic.name, topic.origin) + ". " + state);
+            boolean isCreated = topic.origin() == ReadyTopic.Origin.CREATED;
+            String state = topic.silentFollowers().isEmpty()
+                    ? "All replicas were in sync after " + topic.elapsedMs() + " ms."
+                    : "The metadata shows a full ISR, but " + Phrases.nodeList(topic.silentFollowers())
+                            + " can't be reached.";
+            output.say(outcome(topic.name(), topic.origin()) + ". " + state);
 
-            var rows = topic.partitions.stream().map(Report::fields).toList();
-            output.emit("topic", new TopicEvent(topic.name, isCreated, configs, rows, topic.elapsedMs));
+            var rows = topic.partitions().stream().map(TopicReport::fields).toList();
+            output.emit(
+                    "topic",
+                    new TopicEvent(topic.name(), isCreated, settings.layout().configs(), rows, topic.elapsedMs()));
             ready.add(topic);
 
             boolean isDefault = topicArguments.isEmpty() && topicOption.isEmpty();
@@ -811,16 +837,16 @@ public class CreateTopic implements Callable<Integer> {
                 String config = file == null ? "" : " --command-config " + Invocation.quote(file.toString());
                 output.say("You didn't specify a topic, so the default topic was created. To delete it, use the tool"
                         + " from an Apache Kafka installation: kafka-topics.sh --bootstrap-server "
-                        + connection.bootstrapServer + config + " --delete --topic " + topic.name);
+                        + connection.bootstrapServer + config + " --delete --topic " + topic.name());
             }
         }
 
         @Override
-        public void onValid(TopicPlan topic) {
-            String layout = "partitions: " + countOrDefault(topic.partitions) + ", replication factor: "
-                    + countOrDefault(topic.replicationFactor);
+        public void onValid(Creator.TopicPlan topic) {
+            String layout = "partitions: " + countOrDefault(topic.partitions()) + ", replication factor: "
+                    + countOrDefault(topic.replicationFactor());
             output.printSentence(
-                    (topic.exists ? "Found topic " : "Would create topic ") + topic.topic + " (" + layout + ").");
+                    (topic.exists() ? "Found topic " : "Would create topic ") + topic.topic() + " (" + layout + ").");
             output.emit("topic-plan", topic);
         }
 
@@ -829,13 +855,13 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         @Override
-        public void onBrokersDown(Map<String, Origin> topics, List<Integer> brokers) {
+        public void onBrokersDown(Map<String, ReadyTopic.Origin> topics, List<Integer> brokers) {
             topics.forEach((name, origin) -> output.say(outcome(name, origin) + "."));
-            output.say("Waiting for the replicas on %s, which can't be reached.", nodeList(brokers));
+            output.say("Waiting for the replicas on %s, which can't be reached.", Phrases.nodeList(brokers));
 
             if (LabCluster.isAt(connection.bootstrapServer)) {
                 output.say("To bring them back, run: ./jbang start-node "
-                        + commas(brokers).replace(',', ' '));
+                        + Phrases.commas(brokers).replace(',', ' '));
             }
             output.say("To see whether a node is down or only out of reach, run: ./jbang health");
         }
@@ -846,12 +872,12 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Jackson would mistake the record's accessor isr() for the getter of a property "r". */
-        private static Map<String, Object> fields(Partition p) {
+        private static Map<String, Object> fields(ReadyTopic.Partition p) {
             return new TreeMap<>(
-                    Map.of("partition", p.partition, "leader", p.leader, "replicas", p.replicas, "isr", p.isr));
+                    Map.of("partition", p.partition(), "leader", p.leader(), "replicas", p.replicas(), "isr", p.isr()));
         }
 
-        private static String outcome(String topic, Origin origin) {
+        private static String outcome(String topic, ReadyTopic.Origin origin) {
             return switch (origin) {
                 case CREATED -> "Created topic " + topic;
                 case EXISTED -> "Found topic " + topic;
@@ -860,7 +886,8 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** The table comes last, so that no message interrupts it. A single argument doesn't get a column. */
-        void printTable(List<String> requested) {
+        void printTable() {
+            List<String> requested = settings.topics();
             int width = requested.stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
             boolean isSingle = requested.size() == 1 && topicArguments.size() <= 1;
             String format = (isSingle ? "%.0s" : "%-" + width + "s  ") + "%-10s %-7s %-12s %s";
@@ -868,23 +895,18 @@ public class CreateTopic implements Callable<Integer> {
                 output.printRow(format, "TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR");
             }
             for (ReadyTopic topic : ready) {
-                for (Partition row : topic.partitions) {
-                    String replicas = commas(row.replicas);
-                    output.printRow(format, topic.name, row.partition, row.leader, replicas, commas(row.isr));
+                for (ReadyTopic.Partition row : topic.partitions()) {
+                    String replicas = Phrases.commas(row.replicas());
+                    output.printRow(
+                            format, topic.name(), row.partition(), row.leader(), replicas, Phrases.commas(row.isr()));
                 }
             }
         }
+
+        record TopicEvent(String topic, boolean created, Map<String, String> configs, List<?> partitions, long ms) {}
     }
 
-    private static String nodeList(List<Integer> ids) {
-        return (ids.size() == 1 ? "node " : "nodes ") + commas(ids);
-    }
-
-    private static String commas(Collection<?> values) {
-        return values.stream().map(String::valueOf).collect(joining(","));
-    }
-
-    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+    // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /** Lists the brokers of a cluster, and reads their settings. */
     public static final class ClusterNodes {
@@ -969,7 +991,7 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
+    // ---- Shared code, from the rest of scripts/lib/core ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -1016,7 +1038,7 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        List<String> read(String argument) {
+        protected List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
@@ -2888,12 +2910,20 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
+        /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+
+        public static String nodeList(List<Integer> ids) {
+            return (ids.size() == 1 ? "node " : "nodes ") + commas(ids);
+        }
+
+        public static String commas(Collection<?> values) {
+            return values.stream().map(String::valueOf).collect(joining(","));
         }
     }
 
@@ -2909,7 +2939,7 @@ public class CreateTopic implements Callable<Integer> {
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private List<String> expanded = List.of();
 
-        ArgumentExpander expander = new ArgumentExpander();
+        public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
         BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;

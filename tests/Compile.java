@@ -122,10 +122,10 @@ class Compile {
                 units.stream().flatMap(unit -> dependencyLines(unit, trees)).toList());
     }
 
-    /** Returns the sources of all scripts and tests. The formatter is left out, because it needs other libraries. */
+    /** Returns the scripts, the tests and the generators. The formatter is left out, because it needs other libraries. */
     private static List<Path> sources() throws Exception {
         List<Path> sources = new ArrayList<>();
-        for (String directory : List.of("scripts", "tests")) {
+        for (String directory : List.of("scripts", "tests", "generators")) {
             try (Stream<Path> files = Files.walk(Path.of(directory))) {
                 files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("Format.java"))
                         .forEach(sources::add);

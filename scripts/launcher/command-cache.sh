@@ -79,7 +79,7 @@ add_script_inputs() {
   IFS= read -r -d '' text 2> /dev/null < "$script"
   if [[ $text == *//SOURCES* || $text == *//FILES* ]]; then
     add_library_inputs
-    kl_inputs+=("$kl_repo"/tests/{,*/,*/*/,*/*/*/,*/*/*/*/}*.java)
+    kl_inputs+=("$kl_repo"/tests/{,*/,*/*/,*/*/*/,*/*/*/*/}*.java "$kl_repo"/generators/*.java)
   fi
 }
 

@@ -23,8 +23,10 @@
 //SOURCES ../CompareSettings.java
 //SOURCES ../ConsumerPerf.java
 //SOURCES ../CrashTest.java
+//SOURCES ../CreateTopic.java
 //SOURCES ../Dashboard.java
 //SOURCES ../FailoverMatrix.java
+//SOURCES ../FindController.java
 //SOURCES ../FindMaxRate.java
 //SOURCES ../Grade.java
 //SOURCES ../Guess.java

@@ -5,7 +5,6 @@
 //SOURCES ProcessingChecker.sources.java
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES ResilientConsumer.sources.java
-//SOURCES ../CreateTopic.java
 //SOURCES ../ResilientConsumer.java
 //SOURCES ../lib/checks/reported/StoredOptions.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
@@ -16,6 +15,7 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java
 //SOURCES ../lib/experiments/matrix/MatrixAdvice.java
@@ -55,3 +55,6 @@
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/UserGroup.java
+//SOURCES ../lib/steps/createtopic/Creator.java
+//SOURCES ../lib/steps/createtopic/ReadyTopic.java
+//SOURCES ../lib/steps/createtopic/TopicLayout.java

@@ -1,6 +1,5 @@
 // Generated for scripts/lib/teaching/grade/Guesses.java by './jbang format'. Do not edit.
 //SOURCES OutageAnalysis.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
 //FILES former-mystery-texts.properties=../lib/teaching/mystery/former-mystery-texts.properties
 //FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties

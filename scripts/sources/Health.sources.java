@@ -1,6 +1,5 @@
 // Generated for scripts/Health.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
-//SOURCES ../FindController.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/AddressSurvey.java
 //SOURCES ../lib/cluster/health/AddressView.java
@@ -52,3 +51,4 @@
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
 //SOURCES ../lib/core/util/Phrases.java
+//SOURCES ../lib/steps/findcontroller/ControllerResult.java

@@ -17,7 +17,6 @@
 //FILES lab-messages_ru.properties=../lib/experiments/lab/lab-messages_ru.properties
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
-//SOURCES ../CreateTopic.java
 //SOURCES ../PerfTest.java
 //SOURCES ../ResilientConsumer.java
 //SOURCES ../lib/analysis/outage/OutageChart.java
@@ -45,6 +44,7 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java
 //SOURCES ../lib/experiments/engine/RunVerdict.java
@@ -94,6 +94,9 @@
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/TransactionalProducer.java
 //SOURCES ../lib/experiments/workload/UserGroup.java
+//SOURCES ../lib/steps/createtopic/Creator.java
+//SOURCES ../lib/steps/createtopic/ReadyTopic.java
+//SOURCES ../lib/steps/createtopic/TopicLayout.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
 //SOURCES ../lib/teaching/mystery/MysteryConsole.java

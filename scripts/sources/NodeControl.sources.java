@@ -1,6 +1,5 @@
 // Generated for scripts/lib/cluster/runtime/NodeControl.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
-//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA
 //SOURCES ../KillNode.java
 //SOURCES ../lib/cluster/runtime/NodeControl.java
 //SOURCES ../lib/core/events/FaultEvent.java

@@ -98,7 +98,7 @@ class OneClusterTest {
     @Test
     void aLateResponseFromAnotherClusterEndsTheObservation() throws Exception {
         other.handshakeDelayMs = 3_000;
-        Clients both = own.clients(Clients::new).with(Map.of("bootstrap.servers", otherFirst));
+        Clients both = own.clients().with(Map.of("bootstrap.servers", otherFirst));
 
         assertThrows(ClusterChoice.Ambiguous.class, () -> {
             try (ClusterObserver observer = ClusterObserver.open(both, ClusterObserver.Scope.QUORUM)) {
@@ -125,7 +125,7 @@ class OneClusterTest {
             balancer.proxyPort = OptionalInt.of(other.port());
             balancer.portOfThird = OptionalInt.of(own.port());
 
-            try (Contact contact = Contact.withBroker(balancer.clients(Clients::new))) {
+            try (Contact contact = Contact.withBroker(balancer.clients())) {
                 assertEquals("own", contact.view().clusterId());
             }
         }

@@ -12,6 +12,12 @@ import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.*;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.Contact;
+import scripts.lib.core.util.ExitCodes.Exit;
+import scripts.lib.steps.createtopic.Creator;
+import scripts.lib.steps.createtopic.ReadyTopic;
+import scripts.lib.steps.createtopic.TopicLayout;
 import support.TestCluster;
 
 /** Tests create-topic and watch-isr, and what scripts print while the quorum is lost. */
@@ -79,7 +85,7 @@ class WatchTest {
     void aTopicWhoseCreationWasNotAcknowledgedIsNotCalledCreated() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         var clients =
-                Connection.of("create-topic", TestCluster.quiet(), event -> {}).clients(CreateTopic.Clients::new);
+                Connection.of("create-topic", TestCluster.quiet(), event -> {}).clients();
         try (Admin admin = TestCluster.admin()) {
             Admin forgetful = (Admin) Proxy.newProxyInstance(
                     WatchTest.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
@@ -87,22 +93,21 @@ class WatchTest {
                         boolean isLost = answer instanceof CreateTopicsResult && attempts.incrementAndGet() == 1;
                         return isLost ? withoutAnswer((CreateTopicsResult) answer) : answer;
                     });
-            var layout = new CreateTopic.Layout(Optional.of(1), Optional.of((short) 1), List.of(), Map.of());
-            var settings = new CreateTopic.Settings(List.of("unanswered"), layout, false, TestCluster.PATIENCE);
-            var contact = CreateTopic.Contact.withBroker(clients);
+            var layout = new TopicLayout(Optional.of(1), Optional.of((short) 1), List.of(), Map.of());
+            var settings = new Creator.Settings(List.of("unanswered"), layout, false, TestCluster.PATIENCE);
+            var contact = Contact.withBroker(clients);
             contact.close();
-            var connected = new CreateTopic.ConnectedAdmin(forgetful, contact);
-            var ready = new CreateTopic.Creator(connected, clients, settings, topic -> {}).create();
+            var connected = new ConnectedAdmin(forgetful, contact);
+            var ready = new Creator(connected, clients, settings, topic -> {}).create();
             assertEquals(2, attempts.get());
-            assertEquals(CreateTopic.Origin.UNKNOWN, ready.get(0).origin());
+            assertEquals(ReadyTopic.Origin.UNKNOWN, ready.get(0).origin());
 
             // This request would have created eight partitions, so the topic can't be its result.
             attempts.set(0);
-            var defaults = new CreateTopic.Layout(Optional.empty(), Optional.empty(), List.of(), Map.of());
-            var again = new CreateTopic.Settings(List.of("unanswered"), defaults, false, TestCluster.PATIENCE);
-            var creator = new CreateTopic.Creator(connected, clients, again, topic -> {});
-            String refusal =
-                    assertThrows(CreateTopic.Exit.class, creator::create).getMessage();
+            var defaults = new TopicLayout(Optional.empty(), Optional.empty(), List.of(), Map.of());
+            var again = new Creator.Settings(List.of("unanswered"), defaults, false, TestCluster.PATIENCE);
+            var creator = new Creator(connected, clients, again, topic -> {});
+            String refusal = assertThrows(Exit.class, creator::create).getMessage();
             assertTrue(refusal.contains("the partition count is 1 instead of 8"), refusal);
             TestCluster.deleteTopics(List.of("unanswered"));
         }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.FindController;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.observer.ClusterObserver;
+import scripts.lib.steps.findcontroller.ControllerResult;
 
 /** Watches the metadata quorum. If it has a leader, this also waits for proof that each node is alive. */
 final class QuorumQuery {
@@ -140,11 +140,11 @@ final class QuorumQuery {
     }
 
     private QuorumHealth lostQuorum(ClusterState state) throws InterruptedException {
-        var none = new FindController.NoController(
+        var none = new ControllerResult.NoController(
                 state.votersWhosePort(PortState::hasResponded),
                 state.votersWhosePort(port -> !port.hasResponded()),
                 state.isLostAtTimeout());
-        String message = FindController.explain(none).replaceFirst("\\.$", "");
+        String message = none.explain().replaceFirst("\\.$", "");
         if (voters.isEmpty()) {
             message =
                     new ConfiguredControllers(admin, connection).describeLoss().orElse(message);

@@ -43,7 +43,7 @@ public class ArgumentExpander {
         }
     }
 
-    List<String> read(String argument) {
+    protected List<String> read(String argument) {
         try {
             byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
             String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));

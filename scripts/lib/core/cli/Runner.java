@@ -27,7 +27,7 @@ public final class Runner {
     private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
     private List<String> expanded = List.of();
 
-    ArgumentExpander expander = new ArgumentExpander();
+    public ArgumentExpander expander = new ArgumentExpander();
 
     /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
     BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;

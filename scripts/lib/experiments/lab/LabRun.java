@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Diagnosis;
@@ -30,6 +29,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabIdentity;
@@ -45,6 +46,8 @@ import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
+import scripts.lib.steps.createtopic.Creator;
+import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.teaching.mystery.MysteryFault;
 
 /** One run of the classic lab: its topics, its load test, its producer and consumers, and its notebook. */
@@ -339,14 +342,14 @@ public final class LabRun extends RecordedRun {
         journal.ask("topics.question");
 
         Map<String, String> configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
-        var layout = new CreateTopic.Layout(Optional.of(PARTITIONS), Optional.of((short) replicas), List.of(), configs);
-        var settings = new CreateTopic.Settings(topics, layout, true, common.options.timeout);
-        CreateTopic.Listener progress = topic ->
+        var layout = new TopicLayout(Optional.of(PARTITIONS), Optional.of((short) replicas), List.of(), configs);
+        var settings = new Creator.Settings(topics, layout, true, common.options.timeout);
+        Creator.Listener progress = topic ->
                 journal.say("topics.topic", topic.name(), topic.partitions().size(), topic.elapsedMs());
-        CreateTopic.Clients clients = common.clients(CreateTopic.Clients::new);
-        try (var client = CreateTopic.ConnectedAdmin.open(clients)) {
+        Clients clients = common.clients();
+        try (var client = ConnectedAdmin.open(clients)) {
             Admin admin = client.admin();
-            new CreateTopic.Creator(client, clients, settings, progress).create();
+            new Creator(client, clients, settings, progress).create();
             SetupReporter.reportTopics(journal, admin, topics);
         }
 

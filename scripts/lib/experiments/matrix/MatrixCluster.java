@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
-import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -27,6 +26,8 @@ import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.Standalone;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.RunLock;
@@ -34,6 +35,8 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.power.PowerCut;
+import scripts.lib.steps.createtopic.Creator;
+import scripts.lib.steps.createtopic.TopicLayout;
 
 /** The cluster of a matrix: one that was running, or one that the matrix starts beside the user's, and deletes. */
 public final class MatrixCluster {
@@ -303,11 +306,11 @@ public final class MatrixCluster {
 
     /** Creates a topic of three replicas, and waits until it is usable. */
     void createTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
-        var layout = new CreateTopic.Layout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
-        var settings = new CreateTopic.Settings(List.of(topic), layout, false, cluster.patience());
-        CreateTopic.Clients clients = cluster.common.clients(CreateTopic.Clients::new);
-        try (var client = CreateTopic.ConnectedAdmin.open(clients)) {
-            new CreateTopic.Creator(client, clients, settings, ready -> {}).create();
+        var layout = new TopicLayout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
+        var settings = new Creator.Settings(List.of(topic), layout, false, cluster.patience());
+        Clients clients = cluster.common.clients();
+        try (var client = ConnectedAdmin.open(clients)) {
+            new Creator(client, clients, settings, ready -> {}).create();
         }
     }
 

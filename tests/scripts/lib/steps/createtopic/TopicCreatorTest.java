@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.createtopic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,16 +25,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.CreateTopic.Layout;
-import scripts.CreateTopic.Origin;
-import scripts.CreateTopic.ReadyTopic;
+import scripts.CreateTopic;
+import scripts.ReachTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests the engine of create-topic. The mock brokers start with the topic "t", which has three partitions. */
 class TopicCreatorTest {
-    private static final Layout ANY_LAYOUT = new Layout(Optional.empty(), Optional.empty(), List.of(), Map.of());
+    private static final TopicLayout ANY_LAYOUT =
+            new TopicLayout(Optional.empty(), Optional.empty(), List.of(), Map.of());
 
     private PlantedBrokers brokers;
 
@@ -49,11 +51,10 @@ class TopicCreatorTest {
         brokers.close();
     }
 
-    private List<ReadyTopic> create(Layout layout, CreateTopic.Listener listener, String... topics) throws Exception {
-        var settings = new CreateTopic.Settings(List.of(topics), layout, true, Duration.ofMinutes(1));
-        try (var admin = CreateTopic.ConnectedAdmin.open(brokers.clients(CreateTopic.Clients::new))) {
-            return new CreateTopic.Creator(admin, brokers.clients(CreateTopic.Clients::new), settings, listener)
-                    .create();
+    private List<ReadyTopic> create(TopicLayout layout, Creator.Listener listener, String... topics) throws Exception {
+        var settings = new Creator.Settings(List.of(topics), layout, true, Duration.ofMinutes(1));
+        try (var admin = ConnectedAdmin.open(brokers.clients())) {
+            return new Creator(admin, brokers.clients(), settings, listener).create();
         }
     }
 
@@ -61,20 +62,22 @@ class TopicCreatorTest {
     void comparesOnlyTheRequestedPartsOfTheLayout() throws Exception {
         brokers.replicas = List.of(1);
         brokers.isr = List.of(1);
-        var brokerDefaults = new Layout(Optional.of(-1), Optional.of((short) -1), List.of(), Map.of());
+        var brokerDefaults = new TopicLayout(Optional.of(-1), Optional.of((short) -1), List.of(), Map.of());
 
-        assertEquals(Origin.EXISTED, create(ANY_LAYOUT, topic -> {}, "t").get(0).origin());
         assertEquals(
-                Origin.EXISTED, create(brokerDefaults, topic -> {}, "t").get(0).origin());
+                ReadyTopic.Origin.EXISTED,
+                create(ANY_LAYOUT, topic -> {}, "t").get(0).origin());
+        assertEquals(
+                ReadyTopic.Origin.EXISTED,
+                create(brokerDefaults, topic -> {}, "t").get(0).origin());
     }
 
     @Test
     void completesTheOtherTopicsBeforeItReportsADifference() {
-        var layout = new Layout(Optional.of(8), Optional.empty(), List.of(), Map.of());
+        var layout = new TopicLayout(Optional.of(8), Optional.empty(), List.of(), Map.of());
         List<String> ready = new ArrayList<>();
 
-        var exit = assertThrows(
-                CreateTopic.Exit.class, () -> create(layout, topic -> ready.add(topic.name()), "t", "new"));
+        var exit = assertThrows(Exit.class, () -> create(layout, topic -> ready.add(topic.name()), "t", "new"));
 
         assertEquals(Cli.FAILED, exit.code);
         assertTrue(exit.getMessage().endsWith("the partition count is 3 instead of 8."), exit.getMessage());
@@ -99,7 +102,7 @@ class TopicCreatorTest {
                 "ZSTD | zstd | false"
             })
     void comparesValuesAsTheBrokerReadsThem(String requested, String reported, boolean isSame) {
-        var layout = new Layout(Optional.empty(), Optional.empty(), List.of(), Map.of("name", requested));
+        var layout = new TopicLayout(Optional.empty(), Optional.empty(), List.of(), Map.of("name", requested));
         var config = new Config(List.of(new ConfigEntry("name", reported)));
 
         assertEquals(isSame, layout.differences(List.of(), config).isEmpty());
@@ -107,9 +110,10 @@ class TopicCreatorTest {
 
     @Test
     void requestsAndComparesAnAssignment() {
-        var layout = new Layout(Optional.empty(), Optional.empty(), List.of(List.of(1, 2), List.of(2, 3)), Map.of());
-        var first = new CreateTopic.Partition(0, 1, List.of(1, 2), List.of(1, 2));
-        var second = new CreateTopic.Partition(1, 2, List.of(2, 3), List.of(2, 3));
+        var layout =
+                new TopicLayout(Optional.empty(), Optional.empty(), List.of(List.of(1, 2), List.of(2, 3)), Map.of());
+        var first = new ReadyTopic.Partition(0, 1, List.of(1, 2), List.of(1, 2));
+        var second = new ReadyTopic.Partition(1, 2, List.of(2, 3), List.of(2, 3));
 
         assertEquals(
                 Map.of(0, List.of(1, 2), 1, List.of(2, 3)),
@@ -125,14 +129,14 @@ class TopicCreatorTest {
         brokers.fenced = Set.of(3);
         brokers.isr = List.of(1, 2);
         List<String> progress = new ArrayList<>();
-        var listener = new CreateTopic.Listener() {
+        var listener = new Creator.Listener() {
             @Override
             public void onReady(ReadyTopic topic) {
                 progress.add(topic.name());
             }
 
             @Override
-            public void onBrokersDown(Map<String, Origin> topics, List<Integer> down) {
+            public void onBrokersDown(Map<String, ReadyTopic.Origin> topics, List<Integer> down) {
                 progress.add(topics + " wait for " + down);
                 brokers.fenced = Set.of();
                 brokers.isr = List.of(1, 2, 3);
@@ -185,13 +189,13 @@ class TopicCreatorTest {
 
     @Test
     void waitsForAnExternalClusterThatIsSilentAtFirst() throws Exception {
-        var clients = brokers.clients(CreateTopic.Clients::new);
-        var settings = new CreateTopic.Settings(List.of("new"), ANY_LAYOUT, false, Duration.ofMinutes(1));
+        var clients = brokers.clients();
+        var settings = new Creator.Settings(List.of("new"), ANY_LAYOUT, false, Duration.ofMinutes(1));
         var creations = new AtomicInteger();
 
         try (var mute = new ReachTest.Planted(ReachTest.Kind.MUTE);
                 Admin silent = Admin.create(Map.<String, Object>of("bootstrap.servers", mute.address()));
-                var responding = CreateTopic.ConnectedAdmin.open(clients)) {
+                var responding = ConnectedAdmin.open(clients)) {
             InvocationHandler silentUntilThirdAttempt = (proxy, method, args) -> {
                 if (creations.addAndGet(method.getName().equals("createTopics") ? 1 : 0) >= 3) {
                     return method.invoke(responding.admin(), args);
@@ -203,11 +207,11 @@ class TopicCreatorTest {
             var admin = (Admin) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Admin.class}, silentUntilThirdAttempt);
 
-            List<ReadyTopic> ready = new CreateTopic.Creator(
-                            new CreateTopic.ConnectedAdmin(admin, responding.contact()), clients, settings, topic -> {})
+            List<ReadyTopic> ready = new Creator(
+                            new ConnectedAdmin(admin, responding.contact()), clients, settings, topic -> {})
                     .create();
 
-            assertEquals(Origin.CREATED, ready.get(0).origin());
+            assertEquals(ReadyTopic.Origin.CREATED, ready.get(0).origin());
         }
     }
 }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.findcontroller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import scripts.FindController.Term;
+import scripts.FindController;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.kafka.ClusterNodes;
 import support.PlantedBrokers;
@@ -31,15 +31,15 @@ class ControllerFinderTest {
         brokers.close();
     }
 
-    private FindController.Finder finder(FindController.Listener listener) throws Exception {
-        return new FindController.Finder(brokers.clients(FindController.Clients::new), listener);
+    private Finder finder(Finder.Listener listener) throws Exception {
+        return new Finder(brokers.clients(), listener);
     }
 
     @Test
     void findsTheLeaderOfTheQuorum() throws Exception {
-        FindController.Result result = finder(new FindController.Listener() {}).find();
+        ControllerResult result = finder(new Finder.Listener() {}).find();
 
-        var elected = assertInstanceOf(FindController.Elected.class, result);
+        var elected = assertInstanceOf(ControllerResult.Elected.class, result);
         assertEquals(2, elected.quorum().leader());
         assertEquals(List.of(1, 2, 3), ClusterNodes.ids(elected.brokers()));
     }
@@ -50,20 +50,20 @@ class ControllerFinderTest {
         brokers.settings.put(
                 "controller.quorum.voters", "1@localhost:1,4@localhost:1,5@localhost:1,6@localhost:1,7@localhost:1");
 
-        FindController.Result result = finder(new FindController.Listener() {}).find();
+        ControllerResult result = finder(new Finder.Listener() {}).find();
 
-        var none = assertInstanceOf(FindController.NoController.class, result);
+        var none = assertInstanceOf(ControllerResult.NoController.class, result);
         assertEquals(List.of(1), ClusterNodes.ids(none.responding()));
         assertEquals(List.of(4, 5, 6, 7), ClusterNodes.ids(none.silent()));
-        assertTrue(FindController.explain(none).contains("Start 2 of these voters"), FindController.explain(none));
+        assertTrue(none.explain().contains("Start 2 of these voters"), none.explain());
     }
 
     @Test
     void aLeaderWithoutAMajorityIsNotActive() throws Exception {
-        List<Term> terms = new ArrayList<>();
-        var listener = new FindController.Listener() {
+        List<Finder.Term> terms = new ArrayList<>();
+        var listener = new Finder.Listener() {
             @Override
-            public void onChange(Term term) {
+            public void onChange(Finder.Term term) {
                 terms.add(term);
                 brokers.lastFetchMs.putAll(Map.of(1, 1L, 3, 1L));
             }
@@ -71,7 +71,7 @@ class ControllerFinderTest {
 
         finder(listener).watchUntil(() -> terms.size() == 2);
 
-        assertEquals(List.of(new Term(2, 7), Term.NONE), terms);
+        assertEquals(List.of(new Finder.Term(2, 7), Finder.Term.NONE), terms);
     }
 
     @Test

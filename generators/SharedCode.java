@@ -1,5 +1,4 @@
 import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
@@ -7,92 +6,70 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
-import com.sun.source.util.Trees;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
 
 /**
  * Generates the end of a standalone script. It copies the classes of {@code scripts/lib/core} that the script uses,
  * and leaves out their unused members. A use is recognized by name, so the overloads of a method stay together.
  */
 final class SharedCode {
-    private static final Path RULES = Path.of("scripts", "lib", "core", "kafka");
-    private static final Path PLUMBING = Path.of("scripts", "lib", "core");
-
-    static final String MARKER =
-            "\n    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----\n";
-
-    private static final String PLUMBING_MARKER =
-            "\n    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----\n";
+    private static final Path CORE = Path.of("scripts", "lib", "core");
+    private static final Path RULES = CORE.resolve("kafka");
 
     /** The members of this class become members of the script itself. */
-    private static final String INLINED = "ExitCodes";
-
-    private static final Pattern IMPORT = Pattern.compile("(?m)^import .*;\n");
+    static final String INLINED = "ExitCodes";
 
     private final Map<String, Original> copied = new TreeMap<>();
     private final Names used = new Names();
 
     private SharedCode() {}
 
-    /** Returns the source with a new copy below its marker. A source without the marker is returned unchanged. */
-    static String copyInto(String source) throws IOException {
-        if (!source.contains(MARKER)) {
-            return source;
-        }
-
-        String handwritten = source.substring(0, source.indexOf(MARKER) + MARKER.length());
+    static SharedCode usedBy(List<JavaSource> step) throws IOException {
         SharedCode shared = new SharedCode();
-        shared.collectUses(Source.parse(handwritten + "}").type());
-
-        StringBuilder script = new StringBuilder(shared.withImports(handwritten));
-        Original inlined = shared.copied.remove(INLINED);
-        shared.appendClasses(RULES, script);
-        script.append('\n').append(PLUMBING_MARKER).append(inlined.members());
-        shared.appendClasses(PLUMBING, script);
-        return script + "\n}\n";
+        step.forEach(source -> shared.used.scan(source.type(), null));
+        shared.collectUses();
+        return shared;
     }
 
-    /** Returns the files that can be copied, by the names of their classes. */
-    static Map<String, Path> originals() throws IOException {
-        Map<String, Path> originals = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(PLUMBING)) {
-            files.filter(file -> file.toString().endsWith(".java"))
-                    .forEach(file -> originals.put(file.getFileName().toString().replace(".java", ""), file));
+    List<JavaSource> sources() {
+        return copied.values().stream().map(original -> original.source).toList();
+    }
+
+    /** Returns the simple names that appear in the step or in the copied members. */
+    Set<String> usedNames() {
+        return used.simple;
+    }
+
+    String text() {
+        StringBuilder rules = new StringBuilder("\n\n// ---- Kafka's rules, from " + RULES + " ----\n");
+        StringBuilder rest = new StringBuilder("\n\n// ---- Shared code, from the rest of " + CORE + " ----\n");
+        rest.append(copied.get(INLINED).members());
+        for (Original original : copied.values()) {
+            if (!original.name.equals(INLINED)) {
+                (original.source.file().startsWith(RULES) ? rules : rest).append(original.asNestedClass());
+            }
         }
-        return originals;
-    }
-
-    private void appendClasses(Path directory, StringBuilder script) {
-        copied.values().stream()
-                .filter(original -> original.file.startsWith(RULES) == directory.equals(RULES))
-                .forEach(original -> script.append(original.asNestedClass()));
+        return rules.append(rest).toString();
     }
 
     /** Repeats until nothing is added, because each copied member may use further ones. */
-    private void collectUses(ClassTree script) throws IOException {
-        Map<String, Path> available = originals();
+    private void collectUses() throws IOException {
+        Map<String, Path> available = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(CORE)) {
+            files.filter(file -> file.toString().endsWith(".java"))
+                    .forEach(file -> available.put(file.getFileName().toString().replace(".java", ""), file));
+        }
 
-        used.scan(script, null);
         used.simple.add(INLINED);
         boolean hasGrown = true;
         while (hasGrown) {
@@ -100,7 +77,7 @@ final class SharedCode {
             for (String name : available.keySet()) {
                 if (used.simple.contains(name) && !used.declaredTypes.contains(name)) {
                     if (!copied.containsKey(name)) {
-                        copied.put(name, new Original(name, available.get(name)));
+                        copied.put(name, new Original(JavaSource.read(available.get(name))));
                     }
                     hasGrown |= copied.get(name).keepUsedMembers();
                 }
@@ -108,40 +85,21 @@ final class SharedCode {
         }
     }
 
-    /** The formatter later sorts the imports, and removes the unused ones. */
-    private String withImports(String handwritten) {
-        Set<String> imports = new TreeSet<>(importsOf(handwritten));
-        List<String> needed = new ArrayList<>();
-        copied.values().forEach(original -> needed.addAll(importsOf(original.source.text())));
-        needed.removeIf(line -> line.contains(" scripts."));
-
-        needed.stream().filter(line -> line.contains("*")).forEach(imports::add);
-        needed.removeIf(line -> imports.contains(line.replaceFirst("\\w+;", "*;")));
-        imports.addAll(needed);
-        return IMPORT.matcher(handwritten)
-                .replaceAll("")
-                .replaceFirst("(?m)^package .*\n", "$0\n" + String.join("", imports));
-    }
-
-    private static List<String> importsOf(String source) {
-        return IMPORT.matcher(source).results().map(MatchResult::group).toList();
-    }
-
     /** A class of the library, and those of its members that the script needs. */
     private final class Original {
         private final String name;
-        private final Path file;
-        private final Source source;
-        private final int bodyStart;
+        private final JavaSource source;
         private final Set<Tree> kept = new HashSet<>();
         private final Names usedInside = new Names();
 
-        Original(String name, Path file) throws IOException {
-            this.file = file;
-            this.name = name;
-            source = Source.parse(Files.readString(file));
-            bodyStart = source.text().indexOf('{', source.end(source.type().getModifiers())) + 1;
-            used.scan(source.type().getModifiers(), null);
+        Original(JavaSource source) {
+            this.source = source;
+            name = source.name();
+
+            ClassTree type = source.type();
+            used.scan(type.getModifiers(), null);
+            used.scan(type.getExtendsClause(), null);
+            used.scan(type.getImplementsClause(), null);
         }
 
         /** Returns true if a member was added. */
@@ -169,7 +127,8 @@ final class SharedCode {
                         : isUsed(method.getName().toString(), method.getModifiers());
             }
             if (member instanceof VariableTree field) {
-                return isUsed(field.getName().toString(), field.getModifiers());
+                boolean isRecordComponent = source.end(member) < source.bodyStart();
+                return isRecordComponent || isUsed(field.getName().toString(), field.getModifiers());
             }
             return !(member instanceof ClassTree type)
                     || isNamed(type.getSimpleName().toString(), type.getModifiers());
@@ -203,7 +162,7 @@ final class SharedCode {
         /** A member's text starts at the end of the previous member, so that it includes its comment. */
         String members() {
             StringBuilder text = new StringBuilder();
-            int start = bodyStart;
+            int start = source.bodyStart();
             for (Tree member : source.type().getMembers()) {
                 // The components of a record are members too, but they precede the body.
                 int end = Math.max(start, source.end(member));
@@ -216,33 +175,7 @@ final class SharedCode {
         }
 
         String asNestedClass() {
-            String declaration = source.text()
-                    .substring(source.text().indexOf("/**"), bodyStart)
-                    .replaceFirst("(?m)^public (?=(final )?class)", "public static ");
-            return "\n\n" + declaration + "\n" + members().stripLeading() + "\n}";
-        }
-    }
-
-    private record Source(String text, CompilationUnitTree unit, SourcePositions positions) {
-        static Source parse(String text) throws IOException {
-            var file = new SimpleJavaFileObject(URI.create("string:///Source.java"), JavaFileObject.Kind.SOURCE) {
-                @Override
-                public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                    return text;
-                }
-            };
-            JavacTask task = (JavacTask)
-                    ToolProvider.getSystemJavaCompiler().getTask(null, null, null, null, null, List.of(file));
-            return new Source(
-                    text, task.parse().iterator().next(), Trees.instance(task).getSourcePositions());
-        }
-
-        ClassTree type() {
-            return (ClassTree) unit.getTypeDecls().get(0);
-        }
-
-        int end(Tree tree) {
-            return (int) positions.getEndPosition(unit, tree);
+            return "\n\n" + source.nestedDeclaration() + "\n" + members().stripLeading() + "\n}";
         }
     }
 

@@ -44,12 +44,6 @@ final class SourceLists {
     private static final String RESOURCES = "//RESOURCES ";
     private static final String REQUIRES = "//REQUIRES ";
 
-    /** A standalone script can't declare resources, so the scripts that use this one get its resource here. */
-    private static final Path DOCKER_CLIENT_USER = SCRIPTS.resolve("KillNode.java");
-
-    /** The placeholder file explains why a fat JAR needs it. */
-    private static final String SIGNATURE_PLACEHOLDER = "//FILES META-INF/BC2048KE.DSA=../all/BC2048KE.DSA";
-
     /** Several scripts use these classes, so each gets a list for them to include. This doesn't affect any build. */
     private static final List<String> SHARED_CLASSES = List.of(
             "scripts.lib.analysis.outage.Outage",
@@ -238,9 +232,6 @@ final class SourceLists {
         for (Path source : transitiveDependencies(file)) {
             lines.add(sourceLine(source));
             lines.addAll(resourceLines(source));
-            if (source.equals(DOCKER_CLIENT_USER)) {
-                lines.add(SIGNATURE_PLACEHOLDER);
-            }
         }
         return lines;
     }

@@ -1,0 +1,213 @@
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//JAVA 17+
+//DEPS com.palantir.javaformat:palantir-java-format:2.103.0
+//DEPS info.picocli:picocli:4.7.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+// ScriptImports looks up which classes Kafka's packages contain.
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+//SOURCES *.java
+// The formatter parses with the JDK's own compiler, whose packages are not exported.
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED
+//RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
+// It ends before the optimizing compiler would pay.
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m
+//DESCRIPTION Formats the Java sources, or checks that they are formatted
+
+import com.palantir.javaformat.java.Formatter;
+import com.palantir.javaformat.java.FormatterException;
+import com.palantir.javaformat.java.JavaFormatterOptions;
+import java.io.IOException;
+import java.nio.file.*;
+import java.util.*;
+import java.util.concurrent.Callable;
+import java.util.regex.*;
+import java.util.stream.*;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * Formats the Java sources with palantir-java-format. It then regenerates the standalone scripts, the source lists in
+ * scripts/sources, and parts of pom.xml.
+ *
+ * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
+ * ones, and JBang would read neither.
+ */
+@Command(
+        name = "format",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description = "Formats the Java sources, and updates the generated files.")
+class Format implements Callable<Integer> {
+    private static final List<String> FOLDERS = List.of("scripts", "tests", "bench", "generators");
+    private static final int EXIT_EDITED = 12;
+    private static final int EXIT_OUT_OF_DATE = 15;
+
+    @Option(names = "--check", description = "Only list the files that are out of date, and exit with 15 if any are.")
+    boolean check;
+
+    @Option(names = "--force", description = "Overwrite a standalone script even if it has been edited.")
+    boolean force;
+
+    @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to format (default: all).")
+    List<Path> files = List.of();
+
+    @Spec
+    CommandSpec spec;
+
+    private final List<Path> changed = new ArrayList<>();
+    private boolean hasKeptEdits;
+
+    public static void main(String... args) {
+        System.exit(new CommandLine(new Format()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        FormatCache cache = new FormatCache();
+        try {
+            formatAndAssemble(cache);
+            if (files.isEmpty()) {
+                (check ? SourceLists.findOutdated() : SourceLists.update()).forEach(this::report);
+                update(Pom.FILE, Files.readString(Pom.FILE), Pom.generate());
+            } else {
+                cache.keepEarlierEntries();
+            }
+        } catch (BadSourceException e) {
+            cache.keepEarlierEntries();
+            spec.commandLine().getErr().println(e.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        } finally {
+            cache.save();
+        }
+
+        if (check && !changed.isEmpty()) {
+            return EXIT_OUT_OF_DATE;
+        }
+        return hasKeptEdits ? EXIT_EDITED : CommandLine.ExitCode.OK;
+    }
+
+    /** The scripts come last, because they are assembled from the formatted sources. */
+    private void formatAndAssemble(FormatCache cache) throws Exception {
+        List<StandaloneScript> scripts = StandaloneScript.findAll();
+        List<Path> selected = files.isEmpty() ? sources(Path.of("")) : files;
+        for (Path file : selected) {
+            if (scripts.stream().noneMatch(script -> isSameFile(script.file(), file))) {
+                formatSource(file, cache);
+            }
+        }
+
+        for (StandaloneScript script : scripts) {
+            if (files.isEmpty() || files.stream().anyMatch(file -> isSameFile(script.file(), file))) {
+                assemble(script, cache);
+            }
+        }
+    }
+
+    private static boolean isSameFile(Path first, Path second) {
+        return first.toAbsolutePath().normalize().equals(second.toAbsolutePath().normalize());
+    }
+
+    private void formatSource(Path file, FormatCache cache) throws Exception {
+        if (!Files.isRegularFile(file)) {
+            throw new CommandLine.ParameterException(spec.commandLine(), file + " isn't a file.");
+        }
+
+        String text = Files.readString(file);
+        if (!cache.contains(text, text)) {
+            String formatted = format(file, text);
+            cache.add(formatted, formatted);
+            update(file, text, formatted);
+        }
+    }
+
+    private void assemble(StandaloneScript script, FormatCache cache) throws Exception {
+        String current = Files.exists(script.file()) ? Files.readString(script.file()) : "";
+        String assembled = script.assemble();
+        if (cache.contains(assembled, current)) {
+            return;
+        }
+
+        String expected = Seal.apply(format(script.file(), assembled));
+        cache.add(assembled, expected);
+        if (!force && !current.isEmpty() && !Seal.isIntact(current)) {
+            hasKeptEdits = true;
+            String message = "%s has been edited, so it isn't overwritten. Make the change in %s instead, or copy the"
+                    + " script elsewhere. Then run './jbang format --force'.%n";
+            spec.commandLine().getErr().printf(message, script.file(), script.directory());
+            if (!check) {
+                return;
+            }
+        }
+        update(script.file(), current, expected);
+    }
+
+    private void update(Path file, String current, String expected) throws IOException {
+        if (!current.equals(expected)) {
+            report(file);
+            if (!check) {
+                Files.writeString(file, expected);
+            }
+        }
+    }
+
+    private void report(Path outdated) {
+        changed.add(outdated);
+        spec.commandLine().getOut().println(outdated);
+    }
+
+    /** Returns all Java sources below a checkout, in order. */
+    static List<Path> sources(Path checkout) throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (String folder : FOLDERS) {
+            try (Stream<Path> files = Files.walk(checkout.resolve(folder))) {
+                files.filter(file -> file.toString().endsWith(".java") && !SourceLists.isList(file))
+                        .sorted()
+                        .forEach(sources::add);
+            }
+        }
+        return sources;
+    }
+
+    /** Returns a source with everything below its header formatted. */
+    static String format(Path file, String source) throws BadSourceException {
+        int end = headerEnd(source);
+        String header = source.substring(0, end);
+        String separator = header.isEmpty() ? "" : "\n";
+        // Blank lines take the place of the header, so that a syntax error has the right line number.
+        String body = "\n".repeat((int) header.lines().count()) + source.substring(end);
+        // Repeated until nothing changes: wrapped lines may be formatted differently the next time.
+        for (String before = ""; !before.equals(body); ) {
+            before = body;
+            try {
+                body = formatter().formatSourceAndFixImports(before);
+            } catch (FormatterException e) {
+                throw new BadSourceException(file + ":" + e.getMessage());
+            }
+        }
+        return header + separator + body;
+    }
+
+    /** The header is the comment lines that the file begins with: the directives that JBang reads. */
+    private static int headerEnd(String source) {
+        int end = 0;
+        while (source.startsWith("//", end)) {
+            int lineEnd = source.indexOf('\n', end);
+            end = lineEnd < 0 ? source.length() : lineEnd + 1;
+        }
+        return end;
+    }
+
+    private static Formatter formatter() {
+        return Formatter.createFormatter(JavaFormatterOptions.builder()
+                .style(JavaFormatterOptions.Style.PALANTIR)
+                .build());
+    }
+}

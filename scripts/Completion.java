@@ -27,10 +27,11 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Jvm;
-import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.steps.killnode.AccessOptions;
+import scripts.lib.steps.killnode.NodeRuntime;
 
 /**
  * Prints the shell's part of completion, from the catalog and each script's own options as they are at that moment, so
@@ -66,8 +67,8 @@ public class Completion implements Callable<Integer> {
     @Mixin
     Cli.Common common = new Cli.Common();
 
-    @Mixin(name = KillNode.AccessOptions.HEADING)
-    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
+    @Mixin(name = AccessOptions.HEADING)
+    AccessOptions accessOptions = new AccessOptions();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -112,8 +113,8 @@ public class Completion implements Callable<Integer> {
     /** Returns numbers and names, as the runtime of the nodes knows them; of a cluster elsewhere, numbers. */
     private Collection<String> nodes() throws Exception {
         try {
-            KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access(), common).runtime();
-            return Standalone.call(runtime::nodes).stream()
+            NodeRuntime runtime = new NodeControl(accessOptions.access(), common).runtime();
+            return runtime.nodes().stream()
                     .flatMap(n -> Stream.of("" + n.id(), n.name()))
                     .distinct()
                     .toList();

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 82080665
+// The formatter notices an edit by this checksum: ad5c0967
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1473,7 +1473,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-        static List<Node> bootstrapNodes(Clients clients) {
+        public static List<Node> bootstrapNodes(Clients clients) {
             List<Node> typed = Endpoint.parse(clients.addresses());
             String lookup =
                     clients.properties().getProperty("client.dns.lookup", "").strip();
@@ -1752,7 +1752,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Kafka's response begins with its size, whose first byte is 0. */
-        static boolean respondsInPlaintext(Node node) {
+        public static boolean respondsInPlaintext(Node node) {
             return firstResponseByte(node) == 0;
         }
 
@@ -2779,7 +2779,7 @@ public class CreateTopic implements Callable<Integer> {
         public Executor writer = Runnable::run;
 
         /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+        public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -2942,7 +2942,7 @@ public class CreateTopic implements Callable<Integer> {
         public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+        public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;

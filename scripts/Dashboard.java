@@ -30,6 +30,9 @@ import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * Serves the page of {@code report --serve} with the cluster's state beside it: what watch-isr sees, which knows when
@@ -149,8 +152,8 @@ public class Dashboard implements Callable<Integer> {
     /** Watches processes or containers, if they are this machine's. */
     private void watchNodes() throws Exception {
         Cli.Common connection = connect("nodes", event -> {});
-        var access = new KillNode.Access(KillNode.RuntimeKind.AUTO, home.dataDir, null, null);
-        KillNode.NodeRuntime runtime = new NodeControl(access, connection).runtime();
+        var access = new Access(RuntimeKind.AUTO, home.dataDir, null, null);
+        NodeRuntime runtime = new NodeControl(access, connection).runtime();
         while (true) {
             if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
             Thread.sleep(300);

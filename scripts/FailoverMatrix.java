@@ -42,6 +42,10 @@ import scripts.lib.experiments.matrix.MatrixResults;
 import scripts.lib.experiments.matrix.MatrixRounds;
 import scripts.lib.experiments.matrix.MatrixRun;
 import scripts.lib.experiments.matrix.ProgramMatrix;
+import scripts.lib.steps.killnode.AccessOptions;
+import scripts.lib.steps.killnode.FaultRequest;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * Applies the same faults to the same cluster under producers with different settings, and compares what each
@@ -116,8 +120,8 @@ public class FailoverMatrix implements Callable<Integer> {
     @Mixin
     public Cli.Common common = new Cli.Common();
 
-    @Mixin(name = KillNode.AccessOptions.HEADING)
-    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
+    @Mixin(name = AccessOptions.HEADING)
+    AccessOptions accessOptions = new AccessOptions();
 
     private MatrixCluster cluster;
     private MatrixFolder folder;
@@ -268,14 +272,14 @@ public class FailoverMatrix implements Callable<Integer> {
     }
 
     private void runMissing(MatrixRounds rounds, Terminal screen) throws Exception {
-        Optional<KillNode.NodeRuntime> found = cluster.find();
+        Optional<NodeRuntime> found = cluster.find();
         if (found.isPresent()) {
             requirePossible(found.get(), choice.faults());
             cluster.use(found.get());
             folder.requireSame("cluster", cluster.identity());
 
             List<MatrixRun.Plan> missing = missing(null);
-            if (found.get().kind() == KillNode.RuntimeKind.EXTERNAL && !missing.isEmpty()) {
+            if (found.get().kind() == RuntimeKind.EXTERNAL && !missing.isEmpty()) {
                 cluster.announce(screen.isOn());
             }
             rounds.run(missing, choice.repeat);
@@ -294,14 +298,14 @@ public class FailoverMatrix implements Callable<Integer> {
         }
     }
 
-    private void requirePossible(KillNode.NodeRuntime found, Set<Fault> faults) throws Exception {
+    private void requirePossible(NodeRuntime found, Set<Fault> faults) throws Exception {
         Cli.require(
                 choice.elrs == null && !faults.contains(Fault.POWER_OFF_LAST) && !faults.contains(Fault.ISOLATE_LEADER),
                 "The --elr option and the faults power-off-last and isolate-leader need a cluster that failover-matrix"
                         + " starts itself. Stop the running cluster first.");
         if (faults.stream().anyMatch(Fault::isPowerCut)) {
             Cli.require(
-                    found.kind() == KillNode.RuntimeKind.EMBEDDED,
+                    found.kind() == RuntimeKind.EMBEDDED,
                     "The power-off faults work only on a local cluster without Docker. Stop the running cluster, so"
                             + " that failover-matrix can start its own.");
             cluster.requireOwnTopics();
@@ -310,6 +314,6 @@ public class FailoverMatrix implements Callable<Integer> {
                 timeouts == null,
                 "--timeouts applies only if failover-matrix starts the cluster, but a cluster is already running ("
                         + found.name() + "). Stop that cluster, or remove --timeouts.");
-        if (faults.contains(Fault.DISCONNECT_LEADER)) found.require(KillNode.Mode.DISCONNECT);
+        if (faults.contains(Fault.DISCONNECT_LEADER)) found.require(FaultRequest.Mode.DISCONNECT);
     }
 }

@@ -1,15 +1,18 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
+// This file is yours to copy and change. It runs alone in any directory.
+// A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
+// The formatter notices an edit by this checksum: 91183993
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
+//DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS com.github.docker-java:docker-java-core:3.7.1
 //DEPS com.github.docker-java:docker-java-transport-zerodep:3.7.1
 // Without the annotations that docker-java was compiled with, javac prints warnings.
 //DEPS org.immutables:value-annotations:2.10.1
-//DEPS org.slf4j:slf4j-simple:1.7.36
 //DESCRIPTION Kills, stops, pauses or disconnects a node
 
 package scripts;
@@ -23,11 +26,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.*;
+import com.github.dockerjava.api.command.SyncDockerCmd;
 import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.core.*;
+import com.github.dockerjava.core.DefaultDockerClientConfig;
+import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import com.google.common.hash.Hashing;
@@ -50,17 +54,13 @@ import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.ssl.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -128,7 +128,7 @@ public class KillNode implements Callable<Integer> {
                         + " 'cluster up --links'.",
                 "isolate     Cut the node off from the other nodes only. This requires 'cluster up --links'."
             })
-    Mode mode = Mode.KILL;
+    FaultRequest.Mode mode = FaultRequest.Mode.KILL;
 
     @Option(
             names = "--for",
@@ -160,67 +160,6 @@ public class KillNode implements Callable<Integer> {
     @Mixin
     Output output = new Output();
 
-    /** Other commands that reach the nodes have these options too. */
-    public static class AccessOptions {
-        public static final String HEADING = "Access to the nodes";
-
-        @Option(
-                names = "--runtime",
-                paramLabel = "auto|embedded|docker|external",
-                description = "How the nodes run (default: auto). 'embedded' means local processes, 'docker' means the"
-                    + " containers with the cluster's ports, and 'external' means a cluster that you control with your"
-                    + " own commands. 'auto' detects which kind of cluster is running.")
-        RuntimeKind kind = RuntimeKind.AUTO;
-
-        @Option(
-                names = "--kill-command",
-                paramLabel = "COMMAND",
-                description = "The shell command that kraft-lab runs to inject a fault into a node of an external"
-                        + " cluster. It can contain the placeholders {id}, {name}, {host} and {mode}.")
-        String killCommand;
-
-        @Option(
-                names = "--start-command",
-                paramLabel = "COMMAND",
-                description = "The shell command that kraft-lab runs to restore a node of an external cluster. It can"
-                        + " contain the placeholders {id}, {name} and {host}.")
-        String startCommand;
-
-        @Option(
-                names = "--data-dir",
-                paramLabel = "DIR",
-                description = "The data directory of the local cluster (default: $$KRAFT_LAB_HOME/cluster, or "
-                        + "~/.kraft-lab/cluster if the variable isn't set).",
-                defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
-        Path dataDir;
-
-        @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
-        CommandLine.Model.CommandSpec command;
-
-        /** A data directory names a cluster, so the containers must not be used in its place. */
-        public Access access() {
-            boolean isEmbedded = kind == RuntimeKind.AUTO && isDataDirTyped() && !hasCommands();
-            return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
-        }
-
-        public void warnAboutUnused(Consumer<String> warnings) {
-            if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
-                warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
-            }
-            if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-                warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
-            }
-        }
-
-        private boolean hasCommands() {
-            return killCommand != null || startCommand != null;
-        }
-
-        private boolean isDataDirTyped() {
-            return command.commandLine().getParseResult().hasMatchedOption("--data-dir");
-        }
-    }
-
     public static void main(String... args) {
         ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -234,7 +173,8 @@ public class KillNode implements Callable<Integer> {
         Runner runner = new Runner(this, output, connection);
         output.adaptAdvice = runner::adaptAdviceWithRuntime;
         runner.secretFinder = new ProgramSecrets(output.secrets)::collectTyped;
-        runner.limitCleanupTo(() -> lasting == null ? Runner.CLEANUP_TIMEOUT : undoPatience(connection.timeout));
+        runner.limitCleanupTo(
+                () -> lasting == null ? Runner.CLEANUP_TIMEOUT : Injector.undoPatience(connection.timeout));
         return runner;
     }
 
@@ -246,17 +186,22 @@ public class KillNode implements Callable<Integer> {
                 .withOtherContainers()
                 .open(connection.timeout, connection::useLocalCluster, () -> connection.resolve(output::say));
         connection.bootstrapServer = injector.addresses();
-        Report report = new Report(injector.runtime());
+        FaultReport report = new FaultReport(output, injector.runtime(), lasting);
         report.announceRuntime();
+        if (injector.runtime().kind() == RuntimeKind.EXTERNAL && !dryRun) {
+            connection.announceCluster(output::say);
+        }
 
-        Duration effectTimeout = lasting == null ? EFFECT_TIMEOUT : Collections.min(List.of(lasting, EFFECT_TIMEOUT));
-        Fault fault = new Fault(readTargets(targets), mode, force, effectTimeout);
+        Duration effectTimeout = lasting == null
+                ? FaultRequest.EFFECT_TIMEOUT
+                : Collections.min(List.of(lasting, FaultRequest.EFFECT_TIMEOUT));
+        FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
         if (restore) {
-            restoreNodes(injector, injector.resolveForRestore(fault.targets), report);
+            restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
         } else if (dryRun) {
             Plan plan = injector.plan(fault);
-            report.nameContainers(plan.nodes);
-            describeDryRun(plan).forEach(output::say);
+            report.nameContainers(plan.nodes());
+            plan.describeDryRun().forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
             report.printImpact(injector.inject(fault, report));
@@ -270,17 +215,17 @@ public class KillNode implements Callable<Integer> {
         return OK;
     }
 
-    private void injectForAWhile(Injector injector, Fault fault, Report report) throws Exception {
+    private void injectForAWhile(Injector injector, FaultRequest fault, FaultReport report) throws Exception {
         if (injector.runtime().kind() == RuntimeKind.EXTERNAL && accessOptions.startCommand == null) {
             throw new Exit(USAGE, "--for needs --start-command to restart the node.");
         }
 
         try {
-            Injection injection = injector.inject(fault, report);
+            Injector.Injection injection = injector.inject(fault, report);
             report.printImpact(injection);
 
             // The wait for evidence must not prolong the fault.
-            long remainingMs = Math.max(0, lasting.minus(injection.waited).toMillis());
+            long remainingMs = Math.max(0, lasting.minus(injection.waited()).toMillis());
             output.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", remainingMs / 1e3);
             Thread.sleep(remainingMs);
         } finally {
@@ -290,7 +235,7 @@ public class KillNode implements Callable<Integer> {
         injector.awaitResponses(noWait ? List.of() : injector.affected());
     }
 
-    private void restoreNodes(Injector injector, List<Target> nodes, Report report) throws Exception {
+    private void restoreNodes(Injector injector, List<Target> nodes, FaultReport report) throws Exception {
         List<Target> failed = nodes.stream().filter(node -> !node.isRunning()).toList();
         if (failed.isEmpty()) {
             report.sayNothingToRestore();
@@ -299,8 +244,8 @@ public class KillNode implements Callable<Integer> {
         report.nameContainers(failed);
 
         if (dryRun) {
-            failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state));
-            output.emit("forecast", new ForecastEvent("restore", ids(failed), false, List.of(), List.of()));
+            failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state()));
+            output.emit("forecast", new ForecastEvent("restore", Target.ids(failed), false, List.of(), List.of()));
         } else {
             injector.restore(failed, report);
             try {
@@ -312,74 +257,15 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Replaces "-" with the words on stdin. */
-    public static List<String> readTargets(List<String> arguments) {
-        return InputParser.expandStdin(arguments);
-    }
-
-    /** Returns how long Ctrl-C waits. A user's command may take its timeout, and a container its grace period. */
-    public static Duration undoPatience(Duration timeout) {
-        return timeout.multipliedBy(2).plusSeconds(90);
-    }
-
     // ---- The engine ----
-
-    private static final int WAIT_INTERVAL_MS = 20;
-    private static final int RETRY_INTERVAL_MS = 200;
-    private static final String QUORUM_DENIED =
-            "The quorum is unknown, because the principal needs DESCRIBE on the cluster.";
-    private static final String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
-
-    /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
-    private static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
-
-    /** Each task gets a thread, because it may wait for a user's command or for a Docker engine that hangs. */
-    private static final Executor NEW_THREAD = task -> new Thread(task).start();
-
-    /**
-     * The targets are IDs, names or roles. A fault that isn't forced is refused if it is harmful.
-     *
-     * @param effectTimeout how long to wait for evidence after the user's kill command has returned
-     */
-    public record Fault(List<String> targets, Mode mode, boolean isForced, Duration effectTimeout) {
-        public Fault(List<String> targets, Mode mode, boolean isForced) {
-            this(targets, mode, isForced, EFFECT_TIMEOUT);
-        }
-    }
-
-    /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
-    public record Plan(Fault fault, List<Target> nodes, List<Effect> effects, int activeController) {
-        boolean isRefused() {
-            return !fault.isForced && effects.stream().anyMatch(Effect::isHarmful);
-        }
-    }
-
-    /**
-     * The time is that of the signal or the command. For a killed container, it is when the container exited.
-     *
-     * @param isConfirmed false if nothing has shown that the user's kill command affected the node
-     */
-    public record Done(Target node, Instant at, boolean isConfirmed) {
-        public Done(Target node, Instant at) {
-            this(node, at, true);
-        }
-    }
-
-    /** The duration is the time that was spent waiting for evidence, after the last kill command had returned. */
-    public record Injection(Plan plan, List<Done> done, Duration waited) {}
-
-    public interface Listener {
-        /** An exception from this method cancels the fault. */
-        default void beforeFault(Plan plan) throws Exception {}
-
-        default void onFault(Plan plan, Done done) {}
-
-        /** Several threads may call this at once. */
-        default void onRestored(Done done) {}
-    }
 
     /** Injects faults into the nodes of one cluster, and reverts them. */
     public static final class Injector {
+        private static final int RETRY_INTERVAL_MS = 200;
+
+        /** Each node gets a thread, because it may wait for a user's command or for a Docker engine that hangs. */
+        private static final Executor NEW_THREAD = task -> new Thread(task).start();
+
         private final NodeRuntime runtime;
         private final Clients clients;
         private final List<Target> affected = new CopyOnWriteArrayList<>();
@@ -389,11 +275,11 @@ public class KillNode implements Callable<Integer> {
             this.clients = clients;
         }
 
-        public Injection inject(Fault fault, Listener listener) throws Exception {
+        public Injection inject(FaultRequest fault, Listener listener) throws Exception {
             Plan plan = plan(fault);
-            runtime.require(fault.mode);
+            runtime.require(fault.mode());
             if (plan.isRefused()) {
-                throw new Exit(REFUSED, "Refused to " + describe(plan) + " Use --force to proceed anyway.");
+                throw new Exit(REFUSED, "Refused to " + plan.describe() + " Use --force to proceed anyway.");
             }
 
             listener.beforeFault(plan);
@@ -402,9 +288,9 @@ public class KillNode implements Callable<Integer> {
             }
 
             List<Done> all = new ArrayList<>();
-            for (Target node : plan.nodes) {
+            for (Target node : plan.nodes()) {
                 affected.add(node);
-                Done done = new Done(node, runtime.fault(node, fault.mode));
+                Done done = new Done(node, runtime.fault(node, fault.mode()));
                 all.add(done);
                 listener.onFault(plan, done);
             }
@@ -418,11 +304,11 @@ public class KillNode implements Callable<Integer> {
             EffectWatch watch = new EffectWatch(clients, plan);
             try (watch) {
                 watch.start();
-                for (Target node : plan.nodes) {
+                for (Target node : plan.nodes()) {
                     affected.add(node);
-                    commands.put(node, runtime.fault(node, plan.fault.mode));
+                    commands.put(node, runtime.fault(node, plan.fault().mode()));
                 }
-                return new Injection(plan, all, watch.await(plan.fault.effectTimeout));
+                return new Injection(plan, all, watch.await(plan.fault().effectTimeout()));
             } finally {
                 commands.forEach((node, at) -> all.add(new Done(node, at, watch.isAffected(node))));
                 all.forEach(done -> listener.onFault(plan, done));
@@ -430,15 +316,15 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Predicts the effects of a fault without changing anything. */
-        public Plan plan(Fault fault) throws Exception {
+        public Plan plan(FaultRequest fault) throws Exception {
             List<Target> known = runtime.nodes();
-            List<Target> nodes = select(known, fault.targets);
+            List<Target> nodes = select(known, fault.targets());
             for (Target node : nodes) {
                 runtime.requireControl(node);
                 runtime.requireReversible(node, fault);
-                if (node.state == State.DOWN || node.state == fault.mode.lastingState) {
-                    String advice = "To restore it, run './jbang start-node " + node.id + "'.";
-                    throw new Exit(FAILED, node.name + " is already " + node.state + ". " + advice);
+                if (node.state() == Target.State.DOWN || node.state() == fault.mode().lastingState) {
+                    String advice = "To restore it, run './jbang start-node " + node.id() + "'.";
+                    throw new Exit(FAILED, node.name() + " is already " + node.state() + ". " + advice);
                 }
             }
             return new Predictor(clientsFor(known), known, runtime.linkFaults()).predict(fault, nodes);
@@ -467,7 +353,7 @@ public class KillNode implements Callable<Integer> {
                 return Optional.empty();
             } catch (Exception e) {
                 Exit exit = Failures.toExit(e, clients.clusterName());
-                return Optional.of(new Exit(exit.code, node.name + outcome + exit.getMessage()));
+                return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
             }
         }
 
@@ -477,9 +363,9 @@ public class KillNode implements Callable<Integer> {
             for (Target node : nodes) {
                 while (!isBack(node, deadlineNanos)) {
                     runtime.requireAlive(node);
-                    pause(
+                    Await.pauseBefore(
                             deadlineNanos,
-                            node.name + " to serve this client. A broker can't finish starting without a quorum. For"
+                            node.name() + " to serve this client. A broker can't finish starting without a quorum. For"
                                     + " other causes, such as a wrong address or password, run './jbang health'");
                     Thread.sleep(RETRY_INTERVAL_MS);
                 }
@@ -499,8 +385,8 @@ public class KillNode implements Callable<Integer> {
             }
 
             long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-            boolean isIdGuessed = !isExternal && node.roles.isEmpty();
-            Node address = new Node(isIdGuessed ? -1 : node.id, node.host, node.port);
+            boolean isIdGuessed = !isExternal && node.roles().isEmpty();
+            Node address = new Node(isIdGuessed ? -1 : node.id(), node.host(), node.port());
             PortState port = NodeClient.check(clients, address, (int) Math.min(remainingMs, clients.timeoutMs()));
             if (!node.isBroker()) {
                 return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
@@ -526,7 +412,8 @@ public class KillNode implements Callable<Integer> {
         public List<Target> resolveForRestore(List<String> targets) throws Exception {
             List<Target> known = new ArrayList<>(runtime.nodes());
             for (String word : targets) {
-                boolean isUnlisted = word.matches("\\d{1,9}") && !ids(known).contains(Integer.valueOf(word));
+                boolean isUnlisted =
+                        word.matches("\\d{1,9}") && !Target.ids(known).contains(Integer.valueOf(word));
                 if (isUnlisted && runtime.kind() == RuntimeKind.EXTERNAL) {
                     known.add(External.target(new Node(Integer.parseInt(word), "", -1), "controller"));
                 }
@@ -542,8 +429,8 @@ public class KillNode implements Callable<Integer> {
         /** Leaves out the ports of the nodes that are known to be down, because another cluster may have them. */
         private Clients clientsFor(List<Target> known) {
             String others = Endpoint.parse(clients.addresses()).stream()
-                    .filter(address ->
-                            known.stream().noneMatch(node -> node.state == State.DOWN && node.port == address.port()))
+                    .filter(address -> known.stream()
+                            .noneMatch(node -> node.state() == Target.State.DOWN && node.port() == address.port()))
                     .map(Endpoint::address)
                     .collect(joining(","));
             return others.isEmpty() ? clients : clients.with(Map.of("bootstrap.servers", others));
@@ -561,29 +448,188 @@ public class KillNode implements Callable<Integer> {
         public String addresses() {
             return clients.addresses();
         }
+
+        /** Returns how long Ctrl-C waits. A user's command may take its timeout, and a container its grace period. */
+        public static Duration undoPatience(Duration timeout) {
+            return timeout.multipliedBy(2).plusSeconds(90);
+        }
+
+        /**
+         * The time is that of the signal or the command. For a killed container, it is when the container exited.
+         *
+         * @param isConfirmed false if nothing has shown that the user's kill command affected the node
+         */
+        public record Done(Target node, Instant at, boolean isConfirmed) {
+            public Done(Target node, Instant at) {
+                this(node, at, true);
+            }
+        }
+
+        /** The duration is the time that was spent waiting for evidence, after the last kill command had returned. */
+        public record Injection(Plan plan, List<Done> done, Duration waited) {}
+
+        public interface Listener {
+            /** An exception from this method cancels the fault. */
+            default void beforeFault(Plan plan) throws Exception {}
+
+            default void onFault(Plan plan, Done done) {}
+
+            /** Several threads may call this at once. */
+            default void onRestored(Done done) {}
+        }
     }
+
+    /**
+     * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it is harmful.
+     *
+     * @param effectTimeout how long to wait for evidence after the user's kill command has returned
+     */
+    public record FaultRequest(List<String> targets, Mode mode, boolean isForced, Duration effectTimeout) {
+        /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
+        static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
+
+        public FaultRequest(List<String> targets, Mode mode, boolean isForced) {
+            this(targets, mode, isForced, EFFECT_TIMEOUT);
+        }
+
+        public enum Mode {
+            KILL(Target.State.DOWN),
+            STOP(Target.State.DOWN),
+            PAUSE(Target.State.PAUSED),
+            DISCONNECT(Target.State.DISCONNECTED),
+            ISOLATE(Target.State.ISOLATED);
+
+            final Target.State lastingState;
+
+            Mode(Target.State lastingState) {
+                this.lastingState = lastingState;
+            }
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+    }
+
+    /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
+    public record Plan(FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController) {
+        boolean isRefused() {
+            return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
+        }
+
+        /** Returns the text that follows "About to" or "Refused to". */
+        public String describe() {
+            return fault.mode() + " " + labels(nodes) + ". " + impact();
+        }
+
+        public List<String> describeDryRun() {
+            String action = "Would " + fault.mode() + " " + labels(nodes) + ".";
+            return isRefused() ? List.of(action, impact(), "This fault requires --force.") : List.of(action, impact());
+        }
+
+        private String impact() {
+            return effects.stream().map(Effect::sentence).collect(joining(" "));
+        }
+
+        /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
+        String labels(List<Target> targets) {
+            return targets.stream()
+                    .map(node -> node.label() + (node.id() == activeController ? ", the active controller" : ""))
+                    .collect(joining(", and "));
+        }
+    }
+
+    /**
+     * A node, as its runtime knows it.
+     *
+     * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
+     * @param roles the value of process.roles, or an empty string if it is unknown
+     */
+    public record Target(int id, String name, String host, int port, String roles, State state) {
+        public static boolean areAllDown(List<Target> nodes) {
+            return nodes.stream().allMatch(node -> node.state == State.DOWN);
+        }
+
+        public boolean isRunning() {
+            return state == State.RUNNING;
+        }
+
+        /**
+         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
+         * controller's port from this machine, but it doesn't refuse connections.
+         */
+        boolean isGoneIn(ClusterState cluster) {
+            if (state != State.UNKNOWN) {
+                return !isRunning();
+            }
+
+            PortState seen = cluster.portOf(id);
+            return seen == PortState.CLOSED
+                    || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
+        }
+
+        Node toNode() {
+            return new Node(id, host, port);
+        }
+
+        boolean isBroker() {
+            return !roles.equals("controller");
+        }
+
+        boolean isVoter() {
+            return roles.contains("controller");
+        }
+
+        String label() {
+            return "node " + id + " (" + name + ")";
+        }
+
+        static List<Integer> ids(List<Target> nodes) {
+            return nodes.stream().map(node -> node.id).toList();
+        }
+
+        public enum State {
+            RUNNING,
+            STOPPING,
+            DOWN,
+            PAUSED,
+            DISCONNECTED,
+            ISOLATED,
+            UNKNOWN;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+    }
+
+    // ---- The engine: reaching the nodes ----
 
     /** Reaches the nodes from outside Kafka. The methods that change a node return the time of the change. */
     public interface NodeRuntime {
+        String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
+
         RuntimeKind kind();
 
         List<Target> nodes() throws Exception;
 
         /** Rejects a mode that this runtime doesn't support. */
-        void require(Mode mode);
+        void require(FaultRequest.Mode mode);
 
         /** Refuses a node that the runtime lists, but can't act on. */
         default void requireControl(Target node) {}
 
         /** Refuses a fault that couldn't be undone. */
-        default void requireReversible(Target node, Fault fault) {}
+        default void requireReversible(Target node, FaultRequest fault) {}
 
         /** Replaces a name that only this runtime knows with the node's ID. */
         default String translate(String word) {
             return word;
         }
 
-        Instant fault(Target node, Mode mode) throws Exception;
+        Instant fault(Target node, FaultRequest.Mode mode) throws Exception;
 
         Instant restore(Target node) throws Exception;
 
@@ -601,15 +647,19 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** The ways in which the nodes can run. */
+    public enum RuntimeKind {
+        AUTO,
+        EMBEDDED,
+        DOCKER,
+        EXTERNAL
+    }
+
     /** The containers of the lab's Compose file. They are found by label, because others may have the same names. */
-    private static class Docker extends DockerEngine implements NodeRuntime {
-        private static final String NODE_LABEL = "kraft-lab.node";
+    public static class Docker extends DockerEngine implements NodeRuntime {
         private static final String COMPOSE_NETWORK = "kraft-lab_default";
         private static final String ONE_OFF = "/Config/Labels/com.docker.compose.oneoff";
         private static final int SIGKILL_EXIT_CODE = 137;
-
-        /** If a container sets no grace period, the engine's default is at most this long. */
-        private static final int DEFAULT_GRACE_SECONDS = 30;
 
         final Duration timeout;
         private final Map<Integer, Integer> restartCounts = new ConcurrentHashMap<>();
@@ -620,7 +670,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public Instant fault(Target node, Mode mode) {
+        public Instant fault(Target node, FaultRequest.Mode mode) {
             JsonNode container = inspect(node);
             String id = container.path("Id").asText();
             String network = networkOf(container);
@@ -637,7 +687,8 @@ public class KillNode implements Callable<Integer> {
             }
 
             // The engine's time of exit is more exact, unless the engine has another clock, as in a virtual machine.
-            Instant exit = mode == Mode.KILL ? Container.of(inspect(node)).stoppedAt : at;
+            Instant exit =
+                    mode == FaultRequest.Mode.KILL ? Container.of(inspect(node)).stoppedAt() : at;
             return exit.isBefore(at) || exit.isAfter(Instant.now()) ? at : exit;
         }
 
@@ -652,21 +703,22 @@ public class KillNode implements Callable<Integer> {
             JsonNode container = inspect(node);
             String id = container.path("Id").asText();
             if (container.at("/State/Restarting").asBoolean()) {
-                throw new Exit(FAILED, "It crashed, and Docker will restart it. See 'docker logs " + node.name + "'.");
+                throw new Exit(
+                        FAILED, "It crashed, and Docker will restart it. See 'docker logs " + node.name() + "'.");
             }
 
             Instant at = Instant.now();
             if (container.at("/State/Paused").asBoolean()) {
                 execute(engine.unpauseContainerCmd(id));
             }
-            if (isDisconnected(container)) {
+            if (Container.isDisconnected(container)) {
                 // The disconnect has removed the published port, and the alias by which the other nodes find this one.
                 execute(engine.connectToNetworkCmd()
                         .withContainerId(id)
                         .withNetworkId(networkOf(container))
-                        .withContainerNetwork(new ContainerNetwork().withAliases(node.name)));
+                        .withContainerNetwork(new ContainerNetwork().withAliases(node.name())));
             }
-            if (stateOf(container) == State.DOWN) {
+            if (Container.stateOf(container) == Target.State.DOWN) {
                 execute(engine.startContainerCmd(id));
             }
             return at;
@@ -677,9 +729,9 @@ public class KillNode implements Callable<Integer> {
         public void requireAlive(Target node) {
             JsonNode container = inspect(node);
             int restarts = container.path("RestartCount").asInt();
-            Integer earlier = restartCounts.put(node.id, restarts);
-            if (stateOf(container) == State.DOWN || (earlier != null && restarts > earlier)) {
-                throw new Exit(FAILED, node.name + " exited unexpectedly. See 'docker logs " + node.name + "'.");
+            Integer earlier = restartCounts.put(node.id(), restarts);
+            if (Container.stateOf(container) == Target.State.DOWN || (earlier != null && restarts > earlier)) {
+                throw new Exit(FAILED, node.name() + " exited unexpectedly. See 'docker logs " + node.name() + "'.");
             }
         }
 
@@ -689,16 +741,17 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public List<Target> nodes() {
-            var nodes = findByLabel(NODE_LABEL).stream().map(this::toTarget);
+            var nodes = findByLabel(Container.NODE_LABEL).stream().map(this::toTarget);
             return nodes.sorted(Comparator.comparing(Target::id)).toList();
         }
 
         /** A word such as kafka1 doesn't mean the lab's node 1 if it is the name of another container. */
         @Override
         public String translate(String word) {
-            boolean isNickname =
-                    !NodeName.toId(word).equals(word) && nodes().stream().noneMatch(node -> node.name.equals(word));
-            if (isNickname && listAll().stream().anyMatch(container -> container.name.equals(word))) {
+            boolean isNickname = !NodeName.toId(word).equals(word)
+                    && nodes().stream().noneMatch(node -> node.name().equals(word));
+            if (isNickname
+                    && listAll().stream().anyMatch(container -> container.name().equals(word))) {
                 throw new Exit(USAGE, "The container " + word + " isn't one of the lab's nodes. Use a node's ID.");
             }
             return word;
@@ -710,8 +763,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void require(Mode mode) {
-            if (mode == Mode.ISOLATE) {
+        public void require(FaultRequest.Mode mode) {
+            if (mode == FaultRequest.Mode.ISOLATE) {
                 throw new Exit(USAGE, "--mode isolate needs " + LINKED_CLUSTER + ".");
             }
         }
@@ -725,15 +778,15 @@ public class KillNode implements Callable<Integer> {
         }
 
         private void execute(SyncDockerCmd<?> command) {
-            ask(timeout.plusSeconds(DEFAULT_GRACE_SECONDS), command::exec);
+            ask(timeout.plusSeconds(Container.DEFAULT_GRACE_SECONDS), command::exec);
         }
 
         JsonNode inspect(Target node) {
-            List<JsonNode> found = findByLabel(NODE_LABEL + "=" + node.id);
+            List<JsonNode> found = findByLabel(Container.NODE_LABEL + "=" + node.id());
             if (found.isEmpty()) {
-                throw new Exit(FAILED, node.name + " has no container. Run 'docker compose up'.");
+                throw new Exit(FAILED, node.name() + " has no container. Run 'docker compose up'.");
             } else if (found.size() > 1) {
-                throw new Exit(REFUSED, "Several containers have the labels of " + node.name + ". Keep only one.");
+                throw new Exit(REFUSED, "Several containers have the labels of " + node.name() + ". Keep only one.");
             }
             return ask(timeout, () -> inspect(found.get(0).path("Id").asText()));
         }
@@ -762,37 +815,25 @@ public class KillNode implements Callable<Integer> {
             String engineHost = uri.getScheme().equals("tcp") ? uri.getHost() : "localhost";
             String host = Utils.isBlank(System.getenv("LAB_HOST")) ? engineHost : System.getenv("LAB_HOST");
 
-            int id = container.at("/Config/Labels/" + NODE_LABEL).asInt();
-            return new Target(id, Container.of(container).service, host, port, roles, stateOf(container));
+            int id = container.at("/Config/Labels/" + Container.NODE_LABEL).asInt();
+            return new Target(id, Container.of(container).service(), host, port, roles, Container.stateOf(container));
         }
 
-        /** Between the attempts of a restart policy, Docker calls a container both running and restarting. */
-        static State stateOf(JsonNode container) {
-            if (!container.at("/State/Running").asBoolean()
-                    || container.at("/State/Restarting").asBoolean()) {
-                return State.DOWN;
-            } else if (container.at("/State/Paused").asBoolean()) {
-                return State.PAUSED;
-            }
-            return isDisconnected(container) ? State.DISCONNECTED : State.RUNNING;
-        }
-
-        /** Only the lab's own containers are ever disconnected, because only their networks and aliases are known. */
-        private static boolean isDisconnected(JsonNode container) {
-            return container.at("/Config/Labels").has(NODE_LABEL)
-                    && container.at("/NetworkSettings/Networks").isEmpty();
+        /** Returns the lab's containers, whether or not they are running. */
+        public static List<Target> containers() {
+            return new Docker(Duration.ofSeconds(30)).nodes();
         }
     }
 
     /** The containers of a cluster that kraft-lab didn't start. They are never removed or recreated. */
-    private static final class OtherContainers extends Docker {
+    static final class OtherContainers extends Docker {
         /** Matches a container's ID, followed by its node's ID, host, port and roles. */
         private static final Pattern REMEMBERED_NODE =
                 Pattern.compile("([^; ]+) (\\d{1,9}) (\\S+) (\\d{1,5}) ([a-z,]*)");
 
         private final Clients clients;
         private final Path memoryFile;
-        private final ContainerSearch search;
+        final ContainerSearch search;
         private List<Placement> placements;
 
         OtherContainers(Clients clients, Path dataDir) {
@@ -817,12 +858,14 @@ public class KillNode implements Callable<Integer> {
         /** A broker that was started without a quorum doesn't respond, but the others must still be startable. */
         private List<Target> askKafka() {
             try {
-                boolean isAnyRunning = search.atBootstrap().anyMatch(container -> container.state == State.RUNNING);
+                boolean isAnyRunning =
+                        search.atBootstrap().anyMatch(container -> container.state() == Target.State.RUNNING);
                 return isAnyRunning ? new External(clients, null, null).nodes() : List.of();
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             } catch (Contact.Unreachable e) {
-                if (search.place(List.of()).stream().allMatch(placement -> placement.node.isRunning())) {
+                if (search.place(List.of()).stream()
+                        .allMatch(placement -> placement.node().isRunning())) {
                     throw e;
                 }
                 return List.of();
@@ -830,9 +873,9 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void require(Mode mode) {
+        public void require(FaultRequest.Mode mode) {
             super.require(mode);
-            if (mode == Mode.DISCONNECT) {
+            if (mode == FaultRequest.Mode.DISCONNECT) {
                 throw new Exit(USAGE, "--mode disconnect works only on the lab's own containers. Use --mode pause.");
             }
         }
@@ -840,23 +883,26 @@ public class KillNode implements Callable<Integer> {
         @Override
         public void requireControl(Target node) {
             Container container = containerOf(node);
-            if (node.state == State.DOWN && node.isBroker() && Endpoint.knock(node.toNode()) == PortState.OPEN) {
-                String problem = "The container " + container.name + " is stopped, and another program uses its port.";
-                throw ContainerSearch.refusal(problem, List.of());
+            if (node.state() == Target.State.DOWN
+                    && node.isBroker()
+                    && Endpoint.knock(node.toNode()) == PortState.OPEN) {
+                String problem =
+                        "The container " + container.name() + " is stopped, and another program uses its port.";
+                throw Placement.refusal(problem, List.of());
             }
         }
 
         @Override
-        public void requireReversible(Target node, Fault fault) {
+        public void requireReversible(Target node, FaultRequest fault) {
             JsonNode settings = inspect(node).path("HostConfig");
             boolean isPortChosen = containerOf(node).publishes(node.toNode())
-                    && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port);
+                    && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port());
             boolean isRemovedAtExit = settings.path("AutoRemove").asBoolean();
-            if (fault.mode != Mode.PAUSE && (isRemovedAtExit || (isPortChosen && !fault.isForced))) {
+            if (fault.mode() != FaultRequest.Mode.PAUSE && (isRemovedAtExit || (isPortChosen && !fault.isForced()))) {
                 String problem = isRemovedAtExit
                         ? " was started with --rm, so Docker would delete it."
                         : " has a port that Docker chose and may change, so this fault needs --force.";
-                throw new Exit(REFUSED, "The container " + node.name + problem + " Use --mode pause.");
+                throw new Exit(REFUSED, "The container " + node.name() + problem + " Use --mode pause.");
             }
         }
 
@@ -866,7 +912,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public Instant fault(Target node, Mode mode) {
+        public Instant fault(Target node, FaultRequest.Mode mode) {
             remember();
             return super.fault(node, mode);
         }
@@ -878,13 +924,13 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         JsonNode inspect(Target node) {
-            String id = containerOf(node).id;
+            String id = containerOf(node).id();
             return ask(timeout, () -> inspect(id));
         }
 
         Container containerOf(Target node) {
             return placements.stream()
-                    .filter(each -> each.node.id == node.id)
+                    .filter(each -> each.node().id() == node.id())
                     .findAny()
                     .orElseThrow()
                     .container();
@@ -896,14 +942,14 @@ public class KillNode implements Callable<Integer> {
                     .filter(Placement::isCertain)
                     .map(each -> String.join(
                             " ",
-                            each.container().id,
-                            each.node.toNode().idString(),
-                            each.node.host,
-                            String.valueOf(each.node.port),
-                            each.node.roles))
+                            each.container().id(),
+                            each.node().toNode().idString(),
+                            each.node().host(),
+                            String.valueOf(each.node().port()),
+                            each.node().roles()))
                     .collect(joining(";"));
             Properties memory = readMemory();
-            nodes().stream().filter(Target::isBroker).forEach(node -> memory.put(String.valueOf(node.port), cluster));
+            nodes().stream().filter(Target::isBroker).forEach(node -> memory.put(String.valueOf(node.port()), cluster));
 
             memoryFile.toAbsolutePath().getParent().toFile().mkdirs();
             try (OutputStream out = Files.newOutputStream(memoryFile)) {
@@ -959,26 +1005,29 @@ public class KillNode implements Callable<Integer> {
         List<Placement> place(List<Target> listed) {
             List<Container> own = inOwnProjects();
             Map<Integer, Placement> byId = new TreeMap<>();
-            listed.forEach(node -> byId.put(node.id, node.isBroker() ? placeBroker(node, own) : placeVoter(node, own)));
+            listed.forEach(
+                    node -> byId.put(node.id(), node.isBroker() ? placeBroker(node, own) : placeVoter(node, own)));
 
             for (Container container : own) {
-                Target earlier = remembered.get(container.id);
-                if (earlier != null && countNodesIn(container, byId) == 0 && isVacant(earlier.id, byId)) {
-                    byId.put(earlier.id, new Placement(earlier, List.of(container)));
+                Target earlier = remembered.get(container.id());
+                if (earlier != null && countNodesIn(container, byId) == 0 && isVacant(earlier.id(), byId)) {
+                    byId.put(earlier.id(), new Placement(earlier, List.of(container)));
                 }
             }
             for (Container container : own) {
-                if (container.state != State.RUNNING && countNodesIn(container, byId) == 0) {
+                if (container.state() != Target.State.RUNNING && countNodesIn(container, byId) == 0) {
                     brokerIn(container, guessId(container, byId), "")
                             .map(node -> placeBroker(node, own))
-                            .filter(guess -> guess.candidates.stream().allMatch(each -> countNodesIn(each, byId) == 0))
-                            .ifPresent(guess -> byId.put(guess.node.id, guess));
+                            .filter(guess ->
+                                    guess.candidates().stream().allMatch(each -> countNodesIn(each, byId) == 0))
+                            .ifPresent(guess -> byId.put(guess.node().id(), guess));
                 }
             }
 
             // A container with the ports of several nodes is a proxy, or the nodes advertise a wrong address.
             return byId.values().stream()
-                    .map(each -> each.candidates.size() == 1 && countNodesIn(each.candidates.get(0), byId) == 1
+                    .map(each -> each.candidates().size() == 1
+                                    && countNodesIn(each.candidates().get(0), byId) == 1
                             ? each.confirmed()
                             : each)
                     .toList();
@@ -986,18 +1035,19 @@ public class KillNode implements Callable<Integer> {
 
         /** The container kafka1 needn't run node 1, so its name stands only for the node that was placed in it. */
         String translate(String word, List<Placement> placements) {
-            Predicate<Placement> hasId = each -> word.equals(String.valueOf(each.node.id));
-            boolean isFullName =
-                    placements.stream().noneMatch(hasId) && all.stream().anyMatch(each -> each.name.equals(word));
+            Predicate<Placement> hasId =
+                    each -> word.equals(String.valueOf(each.node().id()));
+            boolean isFullName = placements.stream().noneMatch(hasId)
+                    && all.stream().anyMatch(each -> each.name().equals(word));
             Predicate<Container> isNamed = each -> isFullName
-                    ? each.name.equals(word)
-                    : each.hostNames.stream().anyMatch(word::equalsIgnoreCase);
+                    ? each.name().equals(word)
+                    : each.hostNames().stream().anyMatch(word::equalsIgnoreCase);
             List<Placement> meant = placements.stream()
-                    .filter(hasId.or(each -> each.candidates.stream().anyMatch(isNamed)))
+                    .filter(hasId.or(each -> each.candidates().stream().anyMatch(isNamed)))
                     .toList();
 
             if (meant.size() == 1) {
-                return String.valueOf(meant.get(0).node.id);
+                return String.valueOf(meant.get(0).node().id());
             } else if (meant.isEmpty()
                     && (word.matches("all|random") || all.stream().noneMatch(isNamed))) {
                 return word;
@@ -1011,18 +1061,19 @@ public class KillNode implements Callable<Integer> {
             List<Container> current = atBootstrap()
                     .filter(each -> each.isLive() == latest.isLive())
                     .toList();
-            if (!latest.isLive() && remembered.containsKey(latest.id)) {
+            if (!latest.isLive() && remembered.containsKey(latest.id())) {
                 current = List.of(latest);
             }
 
             Set<String> projects = current.stream().map(Container::project).collect(toSet());
             if (projects.size() > 1) {
-                throw refusal("The cluster's ports belong to containers of several projects.", current);
-            } else if (!latest.isLive() && !remembered.isEmpty() && !remembered.containsKey(latest.id)) {
-                throw refusal("The stopped containers with these ports aren't those of the latest fault.", current);
+                throw Placement.refusal("The cluster's ports belong to containers of several projects.", current);
+            } else if (!latest.isLive() && !remembered.isEmpty() && !remembered.containsKey(latest.id())) {
+                throw Placement.refusal(
+                        "The stopped containers with these ports aren't those of the latest fault.", current);
             }
             return all.stream()
-                    .filter(container -> projects.contains(container.project))
+                    .filter(container -> projects.contains(container.project()))
                     .toList();
         }
 
@@ -1036,20 +1087,20 @@ public class KillNode implements Callable<Integer> {
 
         /** A stopped container shows no port if Docker chose it, or if the engine can't inspect the container. */
         private boolean hasRun(Container container, Target node) {
-            Target earlier = remembered.get(container.id);
-            return !container.isLive() && earlier != null && earlier.id == node.id && earlier.port == node.port;
+            Target earlier = remembered.get(container.id());
+            return !container.isLive() && earlier != null && earlier.id() == node.id() && earlier.port() == node.port();
         }
 
         /** A controller's port is rarely published, but the other nodes reach it by its container's name. */
         private Placement placeVoter(Target voter, List<Container> own) {
             List<Container> named = own.stream()
-                    .filter(container -> container.hostNames.contains(voter.host))
+                    .filter(container -> container.hostNames().contains(voter.host()))
                     .toList();
             Target node = named.stream()
-                    .flatMap(container -> brokerIn(container, voter.id, "broker,controller")
-                            .or(() -> Optional.ofNullable(remembered.get(container.id)))
+                    .flatMap(container -> brokerIn(container, voter.id(), "broker,controller")
+                            .or(() -> Optional.ofNullable(remembered.get(container.id())))
                             .stream())
-                    .filter(found -> found.id == voter.id)
+                    .filter(found -> found.id() == voter.id())
                     .findAny()
                     .orElse(voter);
             return named.isEmpty() ? placeBroker(voter, own) : new Placement(node, named);
@@ -1057,7 +1108,7 @@ public class KillNode implements Callable<Integer> {
 
         /** A stopped broker of which nothing is known gets the number of its service, or else the next free one. */
         private static int guessId(Container container, Map<Integer, Placement> byId) {
-            Matcher number = Pattern.compile("\\d{1,9}$").matcher(container.service);
+            Matcher number = Pattern.compile("\\d{1,9}$").matcher(container.service());
             int id = number.find() ? Integer.parseInt(number.group()) : 1;
             while (!isVacant(id, byId)) {
                 id++;
@@ -1067,7 +1118,8 @@ public class KillNode implements Callable<Integer> {
 
         private static boolean isVacant(int id, Map<Integer, Placement> byId) {
             return !byId.containsKey(id)
-                    || (byId.get(id).candidates.isEmpty() && !byId.get(id).node.isBroker());
+                    || (byId.get(id).candidates().isEmpty()
+                            && !byId.get(id).node().isBroker());
         }
 
         private Optional<Target> brokerIn(Container container, int id, String roles) {
@@ -1079,8 +1131,33 @@ public class KillNode implements Callable<Integer> {
 
         private static long countNodesIn(Container container, Map<Integer, Placement> byId) {
             return byId.values().stream()
-                    .filter(placement -> placement.candidates.contains(container))
+                    .filter(placement -> placement.candidates().contains(container))
                     .count();
+        }
+    }
+
+    /** A node, and the containers that may run it. The node's state is unknown until one of them is confirmed. */
+    record Placement(Target node, List<Container> candidates) {
+        Placement confirmed() {
+            Container only = candidates.get(0);
+            return new Placement(
+                    new Target(node.id(), only.name(), node.host(), node.port(), node.roles(), only.state()),
+                    candidates);
+        }
+
+        boolean isCertain() {
+            return node.state() != Target.State.UNKNOWN;
+        }
+
+        Container container() {
+            if (!isCertain()) {
+                String address = node.port() < 0 ? "" : " at " + Endpoint.address(node.toNode());
+                String problem = candidates.isEmpty()
+                        ? "No container on this machine matches node " + node.id() + address + "."
+                        : "The container of node " + node.id() + address + " is ambiguous.";
+                throw refusal(problem, candidates);
+            }
+            return candidates.get(0);
         }
 
         static Exit refusal(String problem, List<Container> candidates) {
@@ -1090,30 +1167,6 @@ public class KillNode implements Callable<Integer> {
                     problem + " Choose the container yourself" + (candidates.isEmpty() ? "" : names)
                             + ", with --kill-command 'docker kill CONTAINER' or --start-command 'docker start"
                             + " CONTAINER' instead of --runtime docker.");
-        }
-    }
-
-    /** A node, and the containers that may run it. The node's state is unknown until one of them is confirmed. */
-    record Placement(Target node, List<Container> candidates) {
-        Placement confirmed() {
-            Container only = candidates.get(0);
-            return new Placement(
-                    new Target(node.id, only.name, node.host, node.port, node.roles, only.state), candidates);
-        }
-
-        boolean isCertain() {
-            return node.state != State.UNKNOWN;
-        }
-
-        Container container() {
-            if (!isCertain()) {
-                String address = node.port < 0 ? "" : " at " + Endpoint.address(node.toNode());
-                String problem = candidates.isEmpty()
-                        ? "No container on this machine matches node " + node.id + address + "."
-                        : "The container of node " + node.id + address + " is ambiguous.";
-                throw ContainerSearch.refusal(problem, candidates);
-            }
-            return candidates.get(0);
         }
     }
 
@@ -1130,8 +1183,13 @@ public class KillNode implements Callable<Integer> {
             String service,
             List<String> hostNames,
             List<Node> ports,
-            State state,
+            Target.State state,
             Instant stoppedAt) {
+        static final String NODE_LABEL = "kraft-lab.node";
+
+        /** If a container sets no grace period, the engine's default is at most this long. */
+        static final int DEFAULT_GRACE_SECONDS = 30;
+
         static Container of(JsonNode found) {
             String name = found.path("Name").asText().replaceFirst("^/", "");
             String service =
@@ -1153,13 +1211,13 @@ public class KillNode implements Callable<Integer> {
                     service,
                     hostNames,
                     ports.flatMap(Container::portsOf).toList(),
-                    Docker.stateOf(found),
+                    stateOf(found),
                     Instant.parse(found.at("/State/FinishedAt").asText(Instant.EPOCH.toString())));
         }
 
         /** A negative value tells Docker to wait without a limit. */
         static Duration gracePeriodOf(JsonNode found) {
-            int seconds = found.at("/Config/StopTimeout").asInt(Docker.DEFAULT_GRACE_SECONDS);
+            int seconds = found.at("/Config/StopTimeout").asInt(DEFAULT_GRACE_SECONDS);
             return Duration.ofSeconds(seconds < 0 ? Integer.MAX_VALUE : seconds);
         }
 
@@ -1176,7 +1234,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         boolean isLive() {
-            return state != State.DOWN;
+            return state != Target.State.DOWN;
         }
 
         boolean publishes(Node address) {
@@ -1205,6 +1263,23 @@ public class KillNode implements Callable<Integer> {
             } catch (UnknownHostException e) {
                 return List.of();
             }
+        }
+
+        /** Between the attempts of a restart policy, Docker calls a container both running and restarting. */
+        static Target.State stateOf(JsonNode container) {
+            if (!container.at("/State/Running").asBoolean()
+                    || container.at("/State/Restarting").asBoolean()) {
+                return Target.State.DOWN;
+            } else if (container.at("/State/Paused").asBoolean()) {
+                return Target.State.PAUSED;
+            }
+            return isDisconnected(container) ? Target.State.DISCONNECTED : Target.State.RUNNING;
+        }
+
+        /** Only the lab's own containers are ever disconnected, because only their networks and aliases are known. */
+        static boolean isDisconnected(JsonNode container) {
+            return container.at("/Config/Labels").has(NODE_LABEL)
+                    && container.at("/NetworkSettings/Networks").isEmpty();
         }
     }
 
@@ -1336,7 +1411,7 @@ public class KillNode implements Callable<Integer> {
         /** Uses a thread, because docker-java has no timeout for a socket file. Ctrl-C doesn't abort the request. */
         public final <T> T ask(Duration timeout, Supplier<T> request) {
             try {
-                var response = CompletableFuture.supplyAsync(request, NEW_THREAD);
+                var response = CompletableFuture.supplyAsync(request, task -> new Thread(task).start());
                 return response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .join();
             } catch (CompletionException e) {
@@ -1353,15 +1428,10 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Returns the lab's containers, whether or not they are running. */
-    public static List<Target> containers() {
-        return new Docker(Duration.ofSeconds(30)).nodes();
-    }
-
     /** The local processes that 'cluster up' has started. */
     public record Embedded(Path dataDir, Duration timeout) implements NodeRuntime {
         @Override
-        public Instant fault(Target node, Mode mode) throws Exception {
+        public Instant fault(Target node, FaultRequest.Mode mode) throws Exception {
             Instant at = withLock(() -> {
                 // The fault is recorded first, because it is harmless to restore a node that has no fault.
                 NodeProcess process = process(node);
@@ -1372,13 +1442,13 @@ public class KillNode implements Callable<Integer> {
                     // A paused process wouldn't react to SIGTERM.
                     case STOP -> process.signal("CONT", "TERM");
                     case PAUSE -> process.signal("STOP");
-                    case DISCONNECT -> setLinkRules(node, List.of("off " + node.id));
-                    case ISOLATE -> setLinkRules(node, List.of("alone " + node.id));
+                    case DISCONNECT -> setLinkRules(node, List.of("off " + node.id()));
+                    case ISOLATE -> setLinkRules(node, List.of("alone " + node.id()));
                 }
                 return now;
             });
 
-            if (mode == Mode.KILL || mode == Mode.STOP) {
+            if (mode == FaultRequest.Mode.KILL || mode == FaultRequest.Mode.STOP) {
                 awaitExit(node);
             }
             return at;
@@ -1390,7 +1460,7 @@ public class KillNode implements Callable<Integer> {
                 Instant at = Instant.now();
                 NodeProcess process = process(node);
                 setLinkRules(node, List.of());
-                if (Set.of(State.DOWN, State.STOPPING).contains(process.state())) {
+                if (Set.of(Target.State.DOWN, Target.State.STOPPING).contains(process.state())) {
                     // A node that is shutting down would otherwise exit after it was reported as restored.
                     process.signal("KILL");
                     awaitExit(node);
@@ -1422,11 +1492,11 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void require(Mode mode) {
-            if (mode == Mode.STOP || mode == Mode.PAUSE) {
+        public void require(FaultRequest.Mode mode) {
+            if (mode == FaultRequest.Mode.STOP || mode == FaultRequest.Mode.PAUSE) {
                 OperatingSystem.requireSignals("--mode " + mode, true);
-            } else if (mode != Mode.KILL && !Files.exists(dataDir.resolve("links/rules"))) {
-                String orDocker = mode == Mode.ISOLATE ? "" : "Docker, or ";
+            } else if (mode != FaultRequest.Mode.KILL && !Files.exists(dataDir.resolve("links/rules"))) {
+                String orDocker = mode == FaultRequest.Mode.ISOLATE ? "" : "Docker, or ";
                 throw new Exit(USAGE, "--mode " + mode + " needs " + orDocker + LINKED_CLUSTER + ".");
             }
         }
@@ -1434,8 +1504,8 @@ public class KillNode implements Callable<Integer> {
         @Override
         public void requireAlive(Target node) throws IOException {
             NodeProcess process = process(node);
-            if (process.state() == State.DOWN) {
-                throw new Exit(FAILED, node.name + " exited unexpectedly. See its log: " + process.fields.get("log"));
+            if (process.state() == Target.State.DOWN) {
+                throw new Exit(FAILED, node.name() + " exited unexpectedly. See its log: " + process.fields.get("log"));
             }
         }
 
@@ -1447,7 +1517,7 @@ public class KillNode implements Callable<Integer> {
         /** The proxy between the nodes watches the file "rules", and copies it to "applied" once it is in effect. */
         private void setLinkRules(Target node, List<String> ownRules) throws Exception {
             List<String> rules = new ArrayList<>(readLinkRules("rules"));
-            boolean hadRule = rules.removeAll(List.of("off " + node.id, "alone " + node.id));
+            boolean hadRule = rules.removeAll(List.of("off " + node.id(), "alone " + node.id()));
             rules.addAll(ownRules);
             if (!hadRule && ownRules.isEmpty()) {
                 return;
@@ -1465,18 +1535,18 @@ public class KillNode implements Callable<Integer> {
         }
 
         private NodeProcess process(Target node) throws IOException {
-            return new NodeProcess(dataDir.resolve(node.name));
+            return new NodeProcess(dataDir.resolve(node.name()));
         }
 
         private void awaitExit(Target node) throws Exception {
-            await(() -> process(node).state() == State.DOWN, node.name + " to exit");
+            await(() -> process(node).state() == Target.State.DOWN, node.name() + " to exit");
         }
 
         /** The cluster command takes the same lock, so only one command at a time starts or signals these nodes. */
         private Instant withLock(Callable<Instant> action) throws Exception {
-            synchronized (KillNode.class) {
+            synchronized (Embedded.class) {
                 try (var lock = FileChannel.open(dataDir.resolve("lock"), WRITE, CREATE, LinkOption.NOFOLLOW_LINKS)) {
-                    await(() -> tryLock(lock), "another command to finish in " + dataDir);
+                    await(() -> NodeProcess.tryLock(lock), "another command to finish in " + dataDir);
                     return action.call();
                 }
             }
@@ -1485,13 +1555,13 @@ public class KillNode implements Callable<Integer> {
         private void await(Callable<Boolean> condition, String description) throws Exception {
             long deadlineNanos = System.nanoTime() + timeout.toNanos();
             while (!condition.call()) {
-                pause(deadlineNanos, description);
+                Await.pauseBefore(deadlineNanos, description);
             }
         }
     }
 
     /** A local node, as its node.json describes it. */
-    private static final class NodeProcess {
+    static final class NodeProcess {
         private static final int GROUP_WRITE = 0020;
         private static final int OTHERS_WRITE = 0002;
 
@@ -1501,7 +1571,7 @@ public class KillNode implements Callable<Integer> {
         private static final int STAT_START_TICKS = 19;
 
         private final Path directory;
-        private final Map<String, Object> fields;
+        final Map<String, Object> fields;
 
         NodeProcess(Path directory) throws IOException {
             this.directory = directory;
@@ -1531,8 +1601,8 @@ public class KillNode implements Callable<Integer> {
             // Without setsid, as on macOS, the node stays in this process group, and gets its signals.
             List<?> words = (List<?>) fields.get("command");
             List<String> command = words.stream().map(Object::toString).toList();
-            Process process =
-                    launch(OperatingSystem.ignoringTerminalSignals(command), new File((String) fields.get("log")));
+            Process process = OperatingSystem.launch(
+                    OperatingSystem.ignoringTerminalSignals(command), new File((String) fields.get("log")));
             fields.put("pid", process.pid());
             fields.put("started", Instant.now().toString());
             fields.putAll(identity(process.toHandle()));
@@ -1545,15 +1615,21 @@ public class KillNode implements Callable<Integer> {
             return new Target((int) fields.get("id"), (String) fields.get("name"), "localhost", port, roles, state());
         }
 
-        State state() {
+        Target.State state() {
             if (find().isEmpty()) {
-                return State.DOWN;
+                return Target.State.DOWN;
             }
             if (fields.get("fault") instanceof Map<?, ?> fault) {
-                var states = Map.of("pause", State.PAUSED, "disconnect", State.DISCONNECTED, "isolate", State.ISOLATED);
-                return states.getOrDefault(fault.get("mode"), State.STOPPING);
+                var states = Map.of(
+                        "pause",
+                        Target.State.PAUSED,
+                        "disconnect",
+                        Target.State.DISCONNECTED,
+                        "isolate",
+                        Target.State.ISOLATED);
+                return states.getOrDefault(fault.get("mode"), Target.State.STOPPING);
             }
-            return State.RUNNING;
+            return Target.State.RUNNING;
         }
 
         /** Saves node.json with this fault, or without any if it is null. */
@@ -1664,6 +1740,14 @@ public class KillNode implements Callable<Integer> {
                 }
             }
         }
+
+        static boolean tryLock(FileChannel channel) throws IOException {
+            try {
+                return channel.tryLock() != null;
+            } catch (OverlappingFileLockException heldByThisProcess) {
+                return false;
+            }
+        }
     }
 
     /** Any cluster that the user's own commands control. Its nodes are its brokers and the voters of its quorum. */
@@ -1675,7 +1759,7 @@ public class KillNode implements Callable<Integer> {
                 "[A-Za-z0-9_][A-Za-z0-9._-]{0,252}|[0-9A-Fa-f:]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9][A-Za-z0-9._-]*)?";
 
         @Override
-        public Instant fault(Target node, Mode mode) throws Exception {
+        public Instant fault(Target node, FaultRequest.Mode mode) throws Exception {
             return run(filled(killCommand, node, mode.toString()), clients.timeout());
         }
 
@@ -1712,10 +1796,10 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void require(Mode mode) {
+        public void require(FaultRequest.Mode mode) {
             if (killCommand == null) {
                 throw new Exit(USAGE, "To inject a fault, specify --kill-command.");
-            } else if (mode != Mode.KILL && !killCommand.contains("{mode}")) {
+            } else if (mode != FaultRequest.Mode.KILL && !killCommand.contains("{mode}")) {
                 throw new Exit(USAGE, "--mode needs a --kill-command that contains {mode}.");
             }
         }
@@ -1727,23 +1811,23 @@ public class KillNode implements Callable<Integer> {
 
         static Target target(Node node, String roles) {
             String name = String.format(Locale.ROOT, "kafka%02d", node.id());
-            return new Target(node.id(), name, node.host(), node.port(), roles, State.UNKNOWN);
+            return new Target(node.id(), name, node.host(), node.port(), roles, Target.State.UNKNOWN);
         }
 
         /** The host comes from the cluster and goes to a shell, so a value like -oProxyCommand=... is refused. */
         static String filled(String command, Target node, String mode) {
-            if (node.id < 0 || command.contains("{host}") && !node.host.matches(HOST)) {
-                throw new Exit(REFUSED, "Node " + node.id + " has no usable address. Use a command without {host}.");
+            if (node.id() < 0 || command.contains("{host}") && !node.host().matches(HOST)) {
+                throw new Exit(REFUSED, "Node " + node.id() + " has no usable address. Use a command without {host}.");
             }
-            String named = command.replace("{id}", String.valueOf(node.id)).replace("{name}", node.name);
-            return named.replace("{host}", node.host).replace("{mode}", mode);
+            String named = command.replace("{id}", String.valueOf(node.id())).replace("{name}", node.name());
+            return named.replace("{host}", node.host()).replace("{mode}", mode);
         }
 
         /** Runs a shell command, and returns when it started. */
         static Instant run(String line, Duration timeout) throws Exception {
             File log = File.createTempFile("kraft-lab", ".log");
             Instant at = Instant.now();
-            Process process = launch(OperatingSystem.inShell(line), log);
+            Process process = OperatingSystem.launch(OperatingSystem.inShell(line), log);
             try {
                 boolean hasExited = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
                 if (hasExited && process.exitValue() == 0) {
@@ -1792,7 +1876,7 @@ public class KillNode implements Callable<Integer> {
         void start() throws InterruptedException {
             ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
             Predicate<ClusterState> isQuorumKnown = now -> now.isConclusive()
-                    || (plan.activeController < 0 && now.ports().keySet().containsAll(ids(plan.nodes)));
+                    || (plan.activeController() < 0 && now.ports().keySet().containsAll(Target.ids(plan.nodes())));
             try {
                 ClusterState before =
                         observer.await(isQuorumKnown.and(ClusterState::hasTriedAllPorts), clients.timeout());
@@ -1810,7 +1894,7 @@ public class KillNode implements Callable<Integer> {
                     Thread.sleep(POLL_INTERVAL_MS);
                     ClusterState now = observer.poll(POLL_INTERVAL_MS);
                     affectedIds.addAll(observer.takeDisconnected());
-                    ids(plan.nodes).stream()
+                    Target.ids(plan.nodes()).stream()
                             .filter(id -> showsEffectOn(id, before, now))
                             .forEach(affectedIds::add);
                 }
@@ -1851,12 +1935,12 @@ public class KillNode implements Callable<Integer> {
         /** Waits until every node is affected or the time is up, and returns how long that took. */
         Duration await(Duration timeout) throws InterruptedException {
             long startNanos = System.nanoTime();
-            Await.within(timeout, () -> plan.nodes.stream().allMatch(this::isAffected));
+            Await.within(timeout, () -> plan.nodes().stream().allMatch(this::isAffected));
             return Duration.ofNanos(System.nanoTime() - startNanos);
         }
 
         boolean isAffected(Target node) {
-            return affectedIds.contains(node.id);
+            return affectedIds.contains(node.id());
         }
 
         @Override
@@ -1901,8 +1985,9 @@ public class KillNode implements Callable<Integer> {
                 throw noCluster();
             }
 
-            var brokers = nodes.stream().filter(node -> node.isBroker() && node.port >= 0);
-            String addresses = brokers.map(node -> node.host + ":" + node.port).collect(joining(","));
+            var brokers = nodes.stream().filter(node -> node.isBroker() && node.port() >= 0);
+            String addresses =
+                    brokers.map(node -> node.host() + ":" + node.port()).collect(joining(","));
             if (addresses.isEmpty()) {
                 defaults.accept(LabCluster.DEFAULT_ADDRESSES, NO_FILE);
             } else {
@@ -1934,7 +2019,7 @@ public class KillNode implements Callable<Integer> {
                         .search
                         .latest()
                         .filter(container -> container.isLive() || own.kind() == RuntimeKind.DOCKER)
-                        .filter(container -> !container.project.equals("kraft-lab"))
+                        .filter(container -> !container.project().equals("kraft-lab"))
                         .isPresent();
             } catch (Exit noEngine) {
                 return false;
@@ -1953,7 +2038,7 @@ public class KillNode implements Callable<Integer> {
                             given + " isn't on this machine. Use --kill-command 'ssh {host} docker kill CONTAINER',"
                                     + " and a matching --start-command.");
                 } else if (!others.isEngineLocal()) {
-                    throw ContainerSearch.refusal(
+                    throw Placement.refusal(
                             "The Docker engine isn't on this machine, so its ports prove nothing.", List.of());
                 } else if (others.search.latest().isPresent()) {
                     return others;
@@ -2009,8 +2094,10 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    // ---- The engine: choosing the nodes, and predicting the impact ----
+
     /** Finds the nodes that the user means. Kafka is asked which node has a role. */
-    record Selector(Clients clients, List<Target> known) {
+    public record Selector(Clients clients, List<Target> known) {
         List<Target> select(List<String> words) throws Exception {
             Set<Target> chosen = new LinkedHashSet<>();
             for (String word : words) {
@@ -2020,7 +2107,7 @@ public class KillNode implements Callable<Integer> {
                     case "random" -> {
                         List<Target> running = new ArrayList<>(known);
                         running.removeAll(chosen);
-                        running.removeAll(findGone(clients, known));
+                        running.removeAll(Predictor.findGone(clients, known));
                         Collections.shuffle(running);
                         running.stream().findFirst().ifPresent(chosen::add);
                     }
@@ -2048,7 +2135,7 @@ public class KillNode implements Callable<Integer> {
             }
 
             if (state.status() == QuorumStatus.DENIED) {
-                throw new Exit(FAILED, QUORUM_DENIED + " Specify the node by its ID.");
+                throw new Exit(FAILED, Effect.QUORUM_DENIED + " Specify the node by its ID.");
             } else if (state.status() == QuorumStatus.UNSUPPORTED) {
                 try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                     return client.admin().describeCluster().controller().get().id();
@@ -2098,7 +2185,7 @@ public class KillNode implements Callable<Integer> {
         /** Host names come first, because the host kafka1 needn't run node 1. */
         private Target named(String word) throws Exception {
             var onHost = known.stream()
-                    .filter(node -> node.host.equalsIgnoreCase(word))
+                    .filter(node -> node.host().equalsIgnoreCase(word))
                     .toList();
             if (onHost.size() == 1) {
                 return onHost.get(0);
@@ -2106,17 +2193,18 @@ public class KillNode implements Callable<Integer> {
 
             String id = NodeName.toId(word);
             for (Target node : known) {
-                if (id.equals(String.valueOf(node.id))) {
+                if (id.equals(String.valueOf(node.id()))) {
                     return node;
                 }
             }
 
-            if (known.stream().allMatch(node -> node.state == State.UNKNOWN) && hasReplicas(id)) {
+            if (known.stream().allMatch(node -> node.state() == Target.State.UNKNOWN) && hasReplicas(id)) {
                 String problem = "The cluster doesn't list node " + word + ", although replicas are assigned to it.";
                 throw new Exit(FAILED, problem + " The node is down or lacks the listener that you connected to.");
             }
-            String nodes =
-                    known.stream().map(node -> node.id + " (" + node.name + ")").collect(joining(", "));
+            String nodes = known.stream()
+                    .map(node -> node.id() + " (" + node.name() + ")")
+                    .collect(joining(", "));
             throw new Exit(USAGE, "There is no node '" + word + "'. The nodes are " + nodes + ".");
         }
 
@@ -2129,34 +2217,35 @@ public class KillNode implements Callable<Integer> {
                         .anyMatch(replica -> replica.idString().equals(id));
             }
         }
-    }
 
-    /** The admin client describes each type of group with a different request. */
-    public static Node coordinator(Admin admin, String group) throws ExecutionException, InterruptedException {
-        List<String> ids = List.of(group);
-        try {
-            return admin.describeConsumerGroups(ids).all().get().get(group).coordinator();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof GroupIdNotFoundException) {
-                var streams = admin.describeStreamsGroups(ids).describedGroups().get(group);
-                var share = admin.describeShareGroups(ids).describedGroups().get(group);
-                for (KafkaFuture<Node> other : List.of(
-                        streams.thenApply(StreamsGroupDescription::coordinator),
-                        share.thenApply(ShareGroupDescription::coordinator))) {
-                    try {
-                        return other.get();
-                    } catch (ExecutionException otherType) {
-                        e.addSuppressed(otherType);
+        /** The admin client describes each type of group with a different request. */
+        public static Node coordinator(Admin admin, String group) throws ExecutionException, InterruptedException {
+            List<String> ids = List.of(group);
+            try {
+                return admin.describeConsumerGroups(ids).all().get().get(group).coordinator();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof GroupIdNotFoundException) {
+                    var streams =
+                            admin.describeStreamsGroups(ids).describedGroups().get(group);
+                    var share = admin.describeShareGroups(ids).describedGroups().get(group);
+                    for (KafkaFuture<Node> other : List.of(
+                            streams.thenApply(StreamsGroupDescription::coordinator),
+                            share.thenApply(ShareGroupDescription::coordinator))) {
+                        try {
+                            return other.get();
+                        } catch (ExecutionException otherType) {
+                            e.addSuppressed(otherType);
+                        }
                     }
                 }
+                throw e;
             }
-            throw e;
         }
     }
 
     /** Compares the cluster without the nodes that are already gone, and the cluster without the targets too. */
-    record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
-        Plan predict(Fault fault, List<Target> targets) throws Exception {
+    public record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
+        Plan predict(FaultRequest fault, List<Target> targets) throws Exception {
             try (ClusterObserver observer = ClusterObserver.open(clients, scopeFor(known))) {
                 ClusterState state = observer.await(this::isEnough, clients.timeout());
                 if (state.status() == QuorumStatus.FAILED) {
@@ -2191,35 +2280,36 @@ public class KillNode implements Callable<Integer> {
         /** A dedicated controller that has just failed still has a recent fetch, and its port may be out of reach. */
         private static boolean isInDoubt(Target node, ClusterState state) {
             boolean seemsAlive = state.activeQuorum()
-                    .filter(quorum -> quorum.timeMs() >= 0 && quorum.followers().contains(node.id))
+                    .filter(quorum -> quorum.timeMs() >= 0 && quorum.followers().contains(node.id()))
                     .isPresent();
-            return node.state == State.UNKNOWN
+            return node.state() == Target.State.UNKNOWN
                     && !node.isBroker()
                     && seemsAlive
-                    && !state.seenFetching().contains(node.id);
+                    && !state.seenFetching().contains(node.id());
         }
 
-        private Plan predict(Fault fault, List<Target> targets, ClusterState state, Contact contact)
+        private Plan predict(FaultRequest fault, List<Target> targets, ClusterState state, Contact contact)
                 throws InterruptedException {
             List<Integer> gone = idsOf(node -> node.isGoneIn(state));
             ImpactModel before = modelOf(state).without(gone);
-            ImpactModel after = before.without(ids(targets));
+            ImpactModel after = before.without(Target.ids(targets));
 
-            Effect denied = new Effect(Risk.HARM, QUORUM_DENIED, "quorum-denied", List.of());
+            Effect denied = new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of());
             List<Effect> effects =
                     new ArrayList<>(List.of(state.status() == QuorumStatus.DENIED ? denied : quorumEffect(after)));
             if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
                 String sentence = "The links between the remaining nodes can't be checked.";
-                effects.add(new Effect(Risk.NONE, sentence, "links-unknown", List.of()));
+                effects.add(new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
             }
 
             Node broker = state.usableBrokers().stream().findFirst().orElse(contact.node());
             try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, broker), contact)) {
                 ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
-                List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id));
-                Topics topics = Topics.query(client.admin(), liveBrokers, ids(targets), clients.timeoutMs());
+                List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id()));
+                TopicForecast topics =
+                        TopicForecast.query(client.admin(), liveBrokers, Target.ids(targets), clients.timeoutMs());
                 List<Integer> listed = ClusterNodes.ids(state.brokers());
-                if (topics.partitions.stream()
+                if (topics.partitions().stream()
                         .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
                     effects.addAll(topics.effects(before, after));
                 } else {
@@ -2256,22 +2346,43 @@ public class KillNode implements Callable<Integer> {
 
             if (after.controller() == ImpactModel.ZOOKEEPER) {
                 String sentence = "The cluster reports no KRaft quorum.";
-                return new Effect(Risk.NONE, sentence, "zookeeper", counts);
+                return new Effect(Effect.Risk.NONE, sentence, "zookeeper", counts);
             } else if (voters == 0) {
-                return new Effect(Risk.HARM, "The active controller and the voters are unknown.", "no-voters", counts);
+                return new Effect(
+                        Effect.Risk.HARM, "The active controller and the voters are unknown.", "no-voters", counts);
             } else if (after.controller() == ImpactModel.NONE) {
                 String sentence = "No active controller was found. " + remaining + ".";
-                return new Effect(Risk.HARM, sentence, "no-controller", counts);
+                return new Effect(Effect.Risk.HARM, sentence, "no-controller", counts);
             } else if (!after.hasQuorum()) {
-                return new Effect(Risk.HARM, remaining + ", so the quorum is lost.", "lost", counts);
+                return new Effect(Effect.Risk.HARM, remaining + ", so the quorum is lost.", "lost", counts);
             } else if (!after.withSlowLinksCut().hasQuorum()) {
-                return new Effect(Risk.HARM, remaining + ", but slow links may cost the quorum.", "slow", counts);
+                return new Effect(
+                        Effect.Risk.HARM, remaining + ", but slow links may cost the quorum.", "slow", counts);
             }
-            return new Effect(Risk.NONE, remaining + ", so the quorum holds.", "holds", counts);
+            return new Effect(Effect.Risk.NONE, remaining + ", so the quorum holds.", "holds", counts);
         }
 
         private List<Integer> idsOf(Predicate<Target> condition) {
-            return ids(known.stream().filter(condition).toList());
+            return Target.ids(known.stream().filter(condition).toList());
+        }
+
+        /** Returns the nodes that have failed. */
+        public static List<Target> findGone(Clients clients, List<Target> nodes) throws InterruptedException {
+            if (scopeFor(nodes) == ClusterObserver.Scope.QUORUM) {
+                return nodes.stream().filter(node -> !node.isRunning()).toList();
+            }
+
+            try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES)) {
+                ClusterState state =
+                        observer.await(now -> now.isConclusive() && now.hasTriedAllPorts(), clients.timeout());
+                return nodes.stream().filter(node -> node.isGoneIn(state)).toList();
+            }
+        }
+
+        /** The ports matter only if the runtime can't see the processes. */
+        private static ClusterObserver.Scope scopeFor(List<Target> nodes) {
+            boolean isAnyUnknown = nodes.stream().anyMatch(node -> node.state() == Target.State.UNKNOWN);
+            return isAnyUnknown ? ClusterObserver.Scope.ALL_NODES : ClusterObserver.Scope.QUORUM;
         }
     }
 
@@ -2281,11 +2392,11 @@ public class KillNode implements Callable<Integer> {
      * @param gaps the effects that describe missing evidence
      * @param unclean the topics that allow unclean elections
      */
-    record Topics(List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean) {
+    record TopicForecast(List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean) {
         private static final int MAX_LISTED_TOPICS = 10;
 
         /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
-        static Topics query(Admin admin, List<Integer> liveBrokers, List<Integer> failing, int timeoutMs)
+        static TopicForecast query(Admin admin, List<Integer> liveBrokers, List<Integer> failing, int timeoutMs)
                 throws ExecutionException, InterruptedException {
             // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
             Set<String> hidden = ClusterNodes.topicsOnDisk(
@@ -2299,7 +2410,7 @@ public class KillNode implements Callable<Integer> {
             if (!hidden.isEmpty()) {
                 String topics = hidden.size() + (hidden.size() == 1 ? " topic" : " topics");
                 String sentence = "The impact on " + topics + " is unknown, because the principal lacks DESCRIBE.";
-                gaps.add(new Effect(Risk.HARM, sentence, "hidden", List.of(hidden.size())));
+                gaps.add(new Effect(Effect.Risk.HARM, sentence, "hidden", List.of(hidden.size())));
             }
 
             MinIsrs minIsrs = withDefaults(admin, MinIsrs.query(admin, names, timeoutMs), liveBrokers, gaps);
@@ -2311,7 +2422,7 @@ public class KillNode implements Callable<Integer> {
 
             MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            return new Topics(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection));
+            return new TopicForecast(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection));
         }
 
         /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
@@ -2331,7 +2442,7 @@ public class KillNode implements Callable<Integer> {
                 return minIsrs.withHighestDefault(admin, liveBrokers);
             } catch (ExecutionException e) {
                 String sentence = "A broker may have a higher min ISR, because the brokers' settings couldn't be read.";
-                gaps.add(new Effect(Risk.NONE, sentence, "defaults-unknown", List.of()));
+                gaps.add(new Effect(Effect.Risk.NONE, sentence, "defaults-unknown", List.of()));
                 return minIsrs;
             }
         }
@@ -2344,8 +2455,11 @@ public class KillNode implements Callable<Integer> {
             List<Effect> effects = new ArrayList<>(List.of(expected));
             if (!worstCase.equals(expected)) {
                 String sentence = "Slow links may stop writes to more partitions.";
-                effects.add(
-                        new Effect(worstCase.isHarmful() ? Risk.HARM : Risk.NONE, sentence, "slow-links", List.of()));
+                effects.add(new Effect(
+                        worstCase.isHarmful() ? Effect.Risk.HARM : Effect.Risk.NONE,
+                        sentence,
+                        "slow-links",
+                        List.of()));
             }
             uncleanElections(before, after).ifPresent(effects::add);
             effects.addAll(gaps);
@@ -2362,29 +2476,29 @@ public class KillNode implements Callable<Integer> {
                     + ", because an unclean election can promote a replica that is behind.";
             return atRisk.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Effect(Risk.HARM, sentence, "unclean", List.of(names)));
+                    : Optional.of(new Effect(Effect.Risk.HARM, sentence, "unclean", List.of(names)));
         }
 
         private Effect effect(ImpactModel before, ImpactModel after) {
-            List<StoppedPartition> stopped = new ArrayList<>();
+            List<Effect.StoppedPartition> stopped = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 if (partition.minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR) {
                     return Effect.unknown("the broker doesn't report min.insync.replicas");
                 } else if (partition.isOnlineIn(before) && !partition.isOnlineIn(after)) {
-                    stopped.add(new StoppedPartition(partition.partition(), PartitionState.NO_LEADER));
+                    stopped.add(new Effect.StoppedPartition(partition.partition(), PartitionState.NO_LEADER));
                 } else if (partition.isWritableIn(before) && !partition.isWritableIn(after)) {
-                    stopped.add(new StoppedPartition(partition.partition(), PartitionState.UNDER_MIN_ISR));
+                    stopped.add(new Effect.StoppedPartition(partition.partition(), PartitionState.UNDER_MIN_ISR));
                 }
             }
-            stopped.sort(Comparator.comparing(StoppedPartition::state));
+            stopped.sort(Comparator.comparing(Effect.StoppedPartition::state));
 
             int total = partitions.size();
             int offline = (int) stopped.stream()
-                    .filter(each -> each.state == PartitionState.NO_LEADER)
+                    .filter(each -> each.state() == PartitionState.NO_LEADER)
                     .count();
             int under = stopped.size() - offline;
             List<String> stopping = stopped.stream()
-                    .map(each -> each.partition.topic())
+                    .map(each -> each.partition().topic())
                     .distinct()
                     .sorted()
                     .toList();
@@ -2400,18 +2514,18 @@ public class KillNode implements Callable<Integer> {
                 sentence += " Writes with acks=all stop in " + count + ": " + names + ".";
             }
 
-            Risk lesserRisk = under > 0 ? Risk.UNDER_MIN_ISR : Risk.NONE;
-            Risk worst = offline > 0 ? Risk.OFFLINE : lesserRisk;
+            Effect.Risk lesserRisk = under > 0 ? Effect.Risk.UNDER_MIN_ISR : Effect.Risk.NONE;
+            Effect.Risk worst = offline > 0 ? Effect.Risk.OFFLINE : lesserRisk;
             return new Effect(
                     worst, sentence, isFrozen ? "frozen" : "partitions", List.of(total, under, offline), stopped);
         }
     }
 
-    /** A partition that the fault would put into a state that blocks writes. */
-    public record StoppedPartition(TopicPartition partition, PartitionState state) {}
-
     /** A predicted effect. The key and the arguments allow a caller to translate the sentence. */
     public record Effect(Risk risk, String sentence, String key, List<?> arguments, List<StoppedPartition> stopped) {
+        static final String QUORUM_DENIED =
+                "The quorum is unknown, because the principal needs DESCRIBE on the cluster.";
+
         public Effect(Risk risk, String sentence, String key, List<?> arguments) {
             this(risk, sentence, key, arguments, List.of());
         }
@@ -2428,151 +2542,83 @@ public class KillNode implements Callable<Integer> {
         boolean stopsWrites() {
             return risk == Risk.OFFLINE || risk == Risk.UNDER_MIN_ISR;
         }
-    }
 
-    public enum Risk {
-        NONE,
-        UNDER_MIN_ISR,
-        OFFLINE,
-        /** The quorum is at risk, or harm can't be ruled out. */
-        HARM
-    }
+        /** A partition that the fault would put into a state that blocks writes. */
+        public record StoppedPartition(TopicPartition partition, PartitionState state) {}
 
-    /** Returns the nodes that have failed. */
-    public static List<Target> findGone(Clients clients, List<Target> nodes) throws InterruptedException {
-        if (scopeFor(nodes) == ClusterObserver.Scope.QUORUM) {
-            return nodes.stream().filter(node -> !node.isRunning()).toList();
-        }
-
-        try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES)) {
-            ClusterState state = observer.await(now -> now.isConclusive() && now.hasTriedAllPorts(), clients.timeout());
-            return nodes.stream().filter(node -> node.isGoneIn(state)).toList();
+        public enum Risk {
+            NONE,
+            UNDER_MIN_ISR,
+            OFFLINE,
+            /** The quorum is at risk, or harm can't be ruled out. */
+            HARM
         }
     }
 
-    /** The ports matter only if the runtime can't see the processes. */
-    private static ClusterObserver.Scope scopeFor(List<Target> nodes) {
-        boolean isAnyUnknown = nodes.stream().anyMatch(node -> node.state == State.UNKNOWN);
-        return isAnyUnknown ? ClusterObserver.Scope.ALL_NODES : ClusterObserver.Scope.QUORUM;
-    }
+    // ---- From the options to the settings ----
 
-    /**
-     * A node, as its runtime knows it.
-     *
-     * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
-     * @param roles the value of process.roles, or an empty string if it is unknown
-     */
-    public record Target(int id, String name, String host, int port, String roles, State state) {
-        public static boolean areAllDown(List<Target> nodes) {
-            return nodes.stream().allMatch(node -> node.state == State.DOWN);
+    /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
+    public static class AccessOptions {
+        public static final String HEADING = "Access to the nodes";
+
+        @Option(
+                names = "--runtime",
+                paramLabel = "auto|embedded|docker|external",
+                description = "How the nodes run (default: auto). 'embedded' means local processes, 'docker' means the"
+                    + " containers with the cluster's ports, and 'external' means a cluster that you control with your"
+                    + " own commands. 'auto' detects which kind of cluster is running.")
+        RuntimeKind kind = RuntimeKind.AUTO;
+
+        @Option(
+                names = "--kill-command",
+                paramLabel = "COMMAND",
+                description = "The shell command that kraft-lab runs to inject a fault into a node of an external"
+                        + " cluster. It can contain the placeholders {id}, {name}, {host} and {mode}.")
+        String killCommand;
+
+        @Option(
+                names = "--start-command",
+                paramLabel = "COMMAND",
+                description = "The shell command that kraft-lab runs to restore a node of an external cluster. It can"
+                        + " contain the placeholders {id}, {name} and {host}.")
+        String startCommand;
+
+        @Option(
+                names = "--data-dir",
+                paramLabel = "DIR",
+                description = "The data directory of the local cluster (default: $$KRAFT_LAB_HOME/cluster, or "
+                        + "~/.kraft-lab/cluster if the variable isn't set).",
+                defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
+        Path dataDir;
+
+        @CommandLine.Spec(CommandLine.Spec.Target.MIXEE)
+        CommandLine.Model.CommandSpec command;
+
+        /** A data directory names a cluster, so the containers must not be used in its place. */
+        public Access access() {
+            boolean isEmbedded = kind == RuntimeKind.AUTO && isDataDirTyped() && !hasCommands();
+            return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
         }
 
-        public boolean isRunning() {
-            return state == State.RUNNING;
-        }
-
-        /**
-         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
-         * controller's port from this machine, but it doesn't refuse connections.
-         */
-        boolean isGoneIn(ClusterState cluster) {
-            if (state != State.UNKNOWN) {
-                return !isRunning();
+        public void warnAboutUnused(Consumer<String> warnings) {
+            if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
+                warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
             }
-
-            PortState seen = cluster.portOf(id);
-            return seen == PortState.CLOSED
-                    || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
+            if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
+                warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
+            }
         }
 
-        Node toNode() {
-            return new Node(id, host, port);
+        private boolean hasCommands() {
+            return killCommand != null || startCommand != null;
         }
 
-        boolean isBroker() {
-            return !roles.equals("controller");
-        }
-
-        boolean isVoter() {
-            return roles.contains("controller");
-        }
-
-        String label() {
-            return "node " + id + " (" + name + ")";
-        }
-    }
-
-    public enum State {
-        RUNNING,
-        STOPPING,
-        DOWN,
-        PAUSED,
-        DISCONNECTED,
-        ISOLATED,
-        UNKNOWN;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    public enum Mode {
-        KILL(State.DOWN),
-        STOP(State.DOWN),
-        PAUSE(State.PAUSED),
-        DISCONNECT(State.DISCONNECTED),
-        ISOLATE(State.ISOLATED);
-
-        final State lastingState;
-
-        Mode(State lastingState) {
-            this.lastingState = lastingState;
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    public enum RuntimeKind {
-        AUTO,
-        EMBEDDED,
-        DOCKER,
-        EXTERNAL
-    }
-
-    private static List<Integer> ids(List<Target> nodes) {
-        return nodes.stream().map(node -> node.id).toList();
-    }
-
-    private static void pause(long deadlineNanos, String awaited) throws InterruptedException {
-        if (System.nanoTime() - deadlineNanos > 0) {
-            throw new Exit(MISSED, "Timed out (--timeout) while waiting for " + awaited + ".");
-        }
-        Thread.sleep(WAIT_INTERVAL_MS);
-    }
-
-    /** The output goes to a file, so that the process never waits for a reader. */
-    private static Process launch(List<String> command, File log) throws IOException {
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectInput(OperatingSystem.NULL_DEVICE);
-        return builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start();
-    }
-
-    private static boolean tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            return false;
+        private boolean isDataDirTyped() {
+            return command.commandLine().getParseResult().hasMatchedOption("--data-dir");
         }
     }
 
     // ---- The output ----
-
-    record FaultEvent(int node, String name, String mode, String runtime, String at, Boolean confirmed) {}
-
-    record RestoredEvent(int node, String name, String runtime, String at) {}
 
     /** The result of a dry run. */
     public record ForecastEvent(
@@ -2586,34 +2632,43 @@ public class KillNode implements Callable<Integer> {
         public record PartitionFields(String topic, int partition, String state) {}
 
         public static ForecastEvent of(String action, Plan plan) {
-            var effects =
-                    plan.effects.stream().map(each -> new EffectFields(each.key, each.isHarmful(), each.sentence));
-            var partitions = plan.effects.stream()
-                    .flatMap(effect -> effect.stopped.stream())
+            var effects = plan.effects().stream()
+                    .map(each -> new EffectFields(each.key(), each.isHarmful(), each.sentence()));
+            var partitions = plan.effects().stream()
+                    .flatMap(effect -> effect.stopped().stream())
                     .map(each -> new PartitionFields(
-                            each.partition.topic(), each.partition.partition(), each.state.toString()));
-            return new ForecastEvent(action, ids(plan.nodes), plan.isRefused(), effects.toList(), partitions.toList());
+                            each.partition().topic(),
+                            each.partition().partition(),
+                            each.state().toString()));
+            return new ForecastEvent(
+                    action, Target.ids(plan.nodes()), plan.isRefused(), effects.toList(), partitions.toList());
         }
     }
 
-    private final class Report implements Listener {
+    /** Prints each fault and each restored node, and writes the events. */
+    static final class FaultReport implements Injector.Listener {
         private static final int SECONDS_TO_CANCEL = 5;
 
+        private final Output output;
         private final NodeRuntime runtime;
         private final boolean isExternal;
 
         /** A terminal gets sentences. A pipe gets one short line per node, such as "kafka01 killed". */
-        private final boolean isTerminal = !output.json && StandardStream.isTerminal(output.out);
+        private final boolean isTerminal;
 
-        Report(NodeRuntime runtime) {
+        /** How long the fault lasts, or null if it stays until the user restores the nodes. */
+        private final Duration lasting;
+
+        FaultReport(Output output, NodeRuntime runtime, Duration lasting) {
+            this.output = output;
+            this.lasting = lasting;
             this.runtime = runtime;
             isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+            isTerminal = !output.json && StandardStream.isTerminal(output.out);
         }
 
         void announceRuntime() {
-            if (isExternal && !dryRun) {
-                connection.announceCluster(output::say);
-            } else if (runtime.kind() == RuntimeKind.DOCKER || !isExternal && !isTerminal) {
+            if (runtime.kind() == RuntimeKind.DOCKER || !isExternal && !isTerminal) {
                 output.say("Runtime: " + runtime.name());
             }
         }
@@ -2621,47 +2676,50 @@ public class KillNode implements Callable<Integer> {
         void nameContainers(List<Target> nodes) {
             if (runtime instanceof OtherContainers others) {
                 nodes.forEach(node -> output.say(
-                        "Node %d is the container %s (%s).", node.id, node.name, others.containerOf(node).project));
+                        "Node %d is the container %s (%s).",
+                        node.id(), node.name(), others.containerOf(node).project()));
             }
         }
 
         /** On an external cluster, the user must see the impact while there is still time to press Ctrl-C. */
         @Override
         public void beforeFault(Plan plan) throws Exception {
-            nameContainers(plan.nodes);
+            nameContainers(plan.nodes());
             if (isExternal || !isTerminal) {
-                output.say("About to " + describe(plan));
+                output.say("About to " + plan.describe());
             }
             output.requireWritableEvents();
-            if (isExternal && plan.effects.stream().anyMatch(Effect::stopsWrites) && OperatingSystem.hasTerminal()) {
+            if (isExternal && plan.effects().stream().anyMatch(Effect::stopsWrites) && OperatingSystem.hasTerminal()) {
                 output.say("Press Ctrl-C within %d s to cancel.", SECONDS_TO_CANCEL);
                 TimeUnit.SECONDS.sleep(SECONDS_TO_CANCEL);
             }
             if (lasting != null) {
-                output.say("To undo the fault manually, run: " + undoCommand(ids(plan.nodes)));
+                output.say("To undo the fault manually, run: " + undoCommand(Target.ids(plan.nodes())));
             }
         }
 
         @Override
-        public void onFault(Plan plan, Done done) {
-            Target node = done.node;
+        public void onFault(Plan plan, Injector.Done done) {
+            Target node = done.node();
+            FaultRequest.Mode mode = plan.fault().mode();
             String result = switch (mode) {
                 case KILL -> "killed";
                 case STOP -> "stopped";
                 default -> mode.lastingState.toString();
             };
             printResult(
-                    node, isExternal && isTerminal ? "ran the kill command for" : result, labels(List.of(node), plan));
-            String at = done.at.toString();
-            Boolean confirmed = isExternal ? done.isConfirmed : null;
-            output.emit("fault", new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at, confirmed));
-            if (mode == Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
+                    node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
+            String at = done.at().toString();
+            Boolean confirmed = isExternal ? done.isConfirmed() : null;
+            output.emit(
+                    "fault", new FaultEvent(node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed));
+            if (mode == FaultRequest.Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
                 output.say(
                         "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
                                 + " must use 'exec' to pass the signal on.",
-                        node.name);
+                        node.name());
             }
-            if (!done.isConfirmed) {
+            if (!done.isConfirmed()) {
                 output.say(
                         "Warning: nothing shows yet that the kill command has affected %s. Either the command had no"
                                 + " effect, or it takes effect later.",
@@ -2670,70 +2728,52 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void onRestored(Done done) {
-            String at = done.at.toString();
-            output.emit("restored", new RestoredEvent(done.node.id, done.node.name, runtime.name(), at));
+        public void onRestored(Injector.Done done) {
+            String at = done.at().toString();
+            output.emit(
+                    "restored", new RestoredEvent(done.node().id(), done.node().name(), runtime.name(), at));
         }
 
-        void printImpact(Injection injection) {
+        void printImpact(Injector.Injection injection) {
             if (isTerminal && !isExternal) {
-                injection.plan.effects.forEach(effect -> output.printSentence(effect.sentence));
+                injection.plan().effects().forEach(effect -> output.printSentence(effect.sentence()));
             }
         }
 
         void printResult(Target node, String participle, String subject) {
             String verb = Character.toUpperCase(participle.charAt(0)) + participle.substring(1);
-            output.printSentence(isTerminal ? verb + " " + subject + "." : node.name + " " + participle);
+            output.printSentence(isTerminal ? verb + " " + subject + "." : node.name() + " " + participle);
         }
 
         void sayNothingToRestore() throws Exception {
             output.say("There is nothing to restore, because the selected nodes are already running.");
             runtime.nodes().stream()
                     .filter(node -> !node.isRunning())
-                    .forEach(node -> output.say("However, %s is %s.", node.label(), node.state));
+                    .forEach(node -> output.say("However, %s is %s.", node.label(), node.state()));
             if (runtime instanceof OtherContainers) {
                 output.say("If a stopped broker wasn't found, add its port to --bootstrap-server.");
             }
         }
-    }
 
-    /** Returns the start-node command, with the options by which the user has reached the nodes. */
-    String undoCommand(List<Integer> nodes) {
-        var kept = Set.of("--bootstrap-server", "--command-config", "--runtime", "--data-dir", "--start-command");
-        List<String> arguments = nodes.stream().map(String::valueOf).collect(toCollection(ArrayList::new));
-        for (var option : output.spec.commandLine().getParseResult().matchedOptions()) {
-            if (kept.contains(option.longestName())) {
-                arguments.add(option.longestName());
-                arguments.addAll(option.originalStringValues());
+        /** Returns the start-node command, with the options by which the user has reached the nodes. */
+        String undoCommand(List<Integer> nodes) {
+            var kept = Set.of("--bootstrap-server", "--command-config", "--runtime", "--data-dir", "--start-command");
+            List<String> arguments = nodes.stream().map(String::valueOf).collect(toCollection(ArrayList::new));
+            for (var option : output.spec.commandLine().getParseResult().matchedOptions()) {
+                if (kept.contains(option.longestName())) {
+                    arguments.add(option.longestName());
+                    arguments.addAll(option.originalStringValues());
+                }
             }
+            return Invocation.command("start-node", arguments);
         }
-        return Invocation.command("start-node", arguments);
+
+        record FaultEvent(int node, String name, String mode, String runtime, String at, Boolean confirmed) {}
+
+        record RestoredEvent(int node, String name, String runtime, String at) {}
     }
 
-    /** Returns the text that follows "About to" or "Refused to". */
-    public static String describe(Plan plan) {
-        return plan.fault.mode + " " + labels(plan.nodes, plan) + ". " + impact(plan);
-    }
-
-    public static List<String> describeDryRun(Plan plan) {
-        String action = "Would " + plan.fault.mode + " " + labels(plan.nodes, plan) + ".";
-        return plan.isRefused()
-                ? List.of(action, impact(plan), "This fault requires --force.")
-                : List.of(action, impact(plan));
-    }
-
-    private static String impact(Plan plan) {
-        return plan.effects.stream().map(Effect::sentence).collect(joining(" "));
-    }
-
-    /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
-    private static String labels(List<Target> nodes, Plan plan) {
-        return nodes.stream()
-                .map(node -> node.label() + (node.id == plan.activeController ? ", the active controller" : ""))
-                .collect(joining(", and "));
-    }
-
-    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+    // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /**
      * Judges the nodes and the quorum from timed observations. A missing response proves little, because the network
@@ -3973,7 +4013,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
+    // ---- Shared code, from the rest of scripts/lib/core ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -4020,7 +4060,7 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        List<String> read(String argument) {
+        protected List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
@@ -4056,6 +4096,14 @@ public class KillNode implements Callable<Integer> {
                 Thread.sleep(intervalMs);
             }
             return true;
+        }
+
+        /** Sleeps between two looks at a condition, or fails if the deadline has passed. */
+        public static void pauseBefore(long deadlineNanos, String awaited) throws InterruptedException {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new Exit(MISSED, "Timed out (--timeout) while waiting for " + awaited + ".");
+            }
+            Thread.sleep(LOOK_MS);
         }
     }
 
@@ -4915,7 +4963,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-        static List<Node> bootstrapNodes(Clients clients) {
+        public static List<Node> bootstrapNodes(Clients clients) {
             List<Node> typed = Endpoint.parse(clients.addresses());
             String lookup =
                     clients.properties().getProperty("client.dns.lookup", "").strip();
@@ -5194,7 +5242,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Kafka's response begins with its size, whose first byte is 0. */
-        static boolean respondsInPlaintext(Node node) {
+        public static boolean respondsInPlaintext(Node node) {
             return firstResponseByte(node) == 0;
         }
 
@@ -6413,6 +6461,12 @@ public class KillNode implements Callable<Integer> {
                         .join();
             }
         }
+
+        /** The output goes to a file, so that the process never waits for a reader. */
+        public static Process launch(List<String> command, File log) throws IOException {
+            var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectInput(NULL_DEVICE);
+            return builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start();
+        }
     }
 
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
@@ -6455,7 +6509,7 @@ public class KillNode implements Callable<Integer> {
         public Executor writer = Runnable::run;
 
         /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+        public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -6575,9 +6629,9 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
+        /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
@@ -6624,7 +6678,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Searches the command's own arguments. The environment matters only if one of them is a program. */
-        void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
+        public void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
             var ownOptions =
                     matched.stream().filter(argument -> !isProgram(argument)).toList();
             new KafkaSecrets(secrets).addTyped(List.of(), ownOptions);
@@ -6834,10 +6888,10 @@ public class KillNode implements Callable<Integer> {
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private List<String> expanded = List.of();
 
-        ArgumentExpander expander = new ArgumentExpander();
+        public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+        public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -6860,7 +6914,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Like the default for the advice, but keeps --runtime and --data-dir too. */
-        String adaptAdviceWithRuntime(String message) {
+        public String adaptAdviceWithRuntime(String message) {
             return Invocation.adaptCommands(
                     message, name -> connection.optionsWithRuntimeFor(name, commandLine.getParseResult()));
         }

@@ -37,6 +37,7 @@ import scripts.lib.experiments.explore.ExploreOptions;
 import scripts.lib.experiments.explore.LabTrials;
 import scripts.lib.experiments.lab.LabOptions;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * Runs the KRaft lab from beginning to end: three nodes, the topics, the load test; then, under a running producer, a
@@ -145,8 +146,8 @@ public class Lab implements Callable<Integer> {
 
     /** The verdict describes a cluster, so an option must not name another one. A variable may be for other work. */
     private void requireIntendedCluster() {
-        boolean isLocalChosen = common.isTyped("--data-dir")
-                || (common.isTyped("--runtime") && choice.runtime != KillNode.RuntimeKind.AUTO);
+        boolean isLocalChosen =
+                common.isTyped("--data-dir") || (common.isTyped("--runtime") && choice.runtime != RuntimeKind.AUTO);
         Optional<NamedCluster> named = NamedCluster.findOtherThanLab(common);
         if (named.isEmpty()
                 || choice.isExternal()

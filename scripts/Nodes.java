@@ -21,6 +21,10 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.NodeEvent;
+import scripts.lib.steps.killnode.AccessOptions;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 
 /**
  * Lists the nodes as what runs them sees them, whatever the cluster's metadata says: what kill-node would break.
@@ -37,8 +41,8 @@ public class Nodes implements Callable<Integer> {
     @Mixin
     Cli.Common common = new Cli.Common();
 
-    @Mixin(name = KillNode.AccessOptions.HEADING)
-    KillNode.AccessOptions accessOptions = new KillNode.AccessOptions();
+    @Mixin(name = AccessOptions.HEADING)
+    AccessOptions accessOptions = new AccessOptions();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -53,13 +57,13 @@ public class Nodes implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         accessOptions.warnAboutUnused(common::say);
-        KillNode.NodeRuntime runtime = new NodeControl(accessOptions.access().withOtherContainers(), common).runtime();
-        if (runtime.kind() != KillNode.RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
-        boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED
+        NodeRuntime runtime = new NodeControl(accessOptions.access().withOtherContainers(), common).runtime();
+        if (runtime.kind() != RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
+        boolean isHidden = runtime.kind() == RuntimeKind.EMBEDDED
                 && HiddenFaults.areHidden(accessOptions.access().dataDir());
         if (isHidden) common.say(HiddenFaults.NOTICE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "NODE", "ADDRESS", "ROLES", "STATE")));
-        for (KillNode.Target node : runtime.nodes()) {
+        for (Target node : runtime.nodes()) {
             String state = isHidden ? "unknown" : node.state().toString();
             common.emit(NodeEvent.ofRuntime(
                     node.id(), node.name(), state, node.host(), node.port(), node.roles(), runtime.name()));
@@ -69,7 +73,7 @@ public class Nodes implements Callable<Integer> {
             rows.add(row.stream().map(Cli::printable).toList());
         }
         if (!common.json) common.out.print(TextTable.of(rows, 5));
-        if (runtime.kind() == KillNode.RuntimeKind.EMBEDDED && !isHidden) {
+        if (runtime.kind() == RuntimeKind.EMBEDDED && !isHidden) {
             LinkRules.read(accessOptions.access().dataDir()).ifPresent(rules -> LinkEvents.report(rules, common));
         }
         return 0;

@@ -31,6 +31,7 @@
 //SOURCES ../Grade.java
 //SOURCES ../Guess.java
 //SOURCES ../Health.java
+//SOURCES ../KillNode.java
 //SOURCES ../Lab.java
 //SOURCES ../MergeLatency.java
 //SOURCES ../Nodes.java

@@ -1,7 +1,7 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES Report.sources.java
-//SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES ../Report.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java
@@ -11,4 +11,3 @@
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/LeaderEvent.java
-//SOURCES ../lib/core/kafka/ClusterNodes.java

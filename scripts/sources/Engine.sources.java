@@ -1,7 +1,7 @@
 // Generated for scripts/lib/experiments/engine/Engine.java by './jbang format'. Do not edit.
 //SOURCES PowerOff.sources.java
-//SOURCES Outage.sources.java
 //SOURCES ExperimentCluster.sources.java
+//SOURCES Outage.sources.java
 //SOURCES ProbeCluster.sources.java
 //SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties

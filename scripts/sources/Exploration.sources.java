@@ -1,7 +1,7 @@
 // Generated for scripts/lib/experiments/explore/Exploration.java by './jbang format'. Do not edit.
 //SOURCES ReportPage.sources.java
-//SOURCES EmbeddedCluster.sources.java
 //SOURCES ExperimentCluster.sources.java
+//SOURCES EmbeddedCluster.sources.java
 //FILES explore-messages.properties=../lib/experiments/explore/explore-messages.properties
 //FILES explore-messages_ru.properties=../lib/experiments/explore/explore-messages_ru.properties
 //SOURCES ../lib/checks/verdict/JUnitReport.java

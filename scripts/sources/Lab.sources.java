@@ -6,7 +6,6 @@
 //SOURCES ProcessingChecker.sources.java
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES ResilientConsumer.sources.java
-//SOURCES Nodes.sources.java
 //SOURCES LogExplainer.sources.java
 //FILES compose/compose.yaml=../../compose/compose.yaml
 //FILES compose/timeouts/default.env=../../compose/timeouts/default.env
@@ -36,6 +35,7 @@
 //SOURCES ../lib/checks/verdict/GuaranteeOption.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/OffsetReset.java
+//SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ContainerCluster.java
@@ -44,7 +44,6 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/kafka/Acks.java
-//SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java
 //SOURCES ../lib/experiments/engine/RunVerdict.java

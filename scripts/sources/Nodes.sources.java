@@ -1,6 +1,6 @@
 // Generated for scripts/Nodes.java by './jbang format'. Do not edit.
-//SOURCES RunLock.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/network/Link.java
@@ -9,3 +9,4 @@
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/steps/killnode/AccessOptions.java

@@ -1,6 +1,6 @@
 // Generated for scripts/PowerOff.java by './jbang format'. Do not edit.
-//SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/faults/power/CutOptions.java
 //SOURCES ../lib/faults/power/DiskCut.java
@@ -9,3 +9,4 @@
 //SOURCES ../lib/faults/power/PowerCut.java
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/steps/killnode/ForecastEvent.java

@@ -1,7 +1,7 @@
 // Generated for scripts/lib/experiments/workload/UserProducer.java by './jbang format'. Do not edit.
 //SOURCES DeliveryCheck.sources.java
-//SOURCES WitnessProxy.sources.java
 //SOURCES ExperimentCluster.sources.java
+//SOURCES WitnessProxy.sources.java
 //SOURCES ../ResilientProducer.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/reported/IdEncoding.java

@@ -18,6 +18,7 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -100,7 +101,7 @@ class IntendedClusterTest {
     void aStepGetsALongerTimeoutButKeepsThirtySeconds(String timeout, long stepSeconds, long patienceSeconds) {
         List<String> options = List.of("-b", "localhost:1", "--timeout", timeout);
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EXTERNAL, Optional.empty(), directory, "true", "true", directory);
+                RuntimeKind.EXTERNAL, Optional.empty(), directory, "true", "true", directory);
         var cluster = new FoundCluster(
                 settings, Connection.of("lab", TestCluster.quiet(), event -> {}, options), LabRun.messages("en"));
 

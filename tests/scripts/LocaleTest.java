@@ -18,6 +18,7 @@ import scripts.lib.cluster.embedded.SettingsFixture;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.steps.killnode.FaultRequest;
 import support.ChildArchive;
 import support.Repository;
 import support.TestCluster;
@@ -202,6 +203,6 @@ class LocaleTest {
         for (int node : NodeSpec.IDS)
             out.println(NodeSpec.name(node) + "\n" + SettingsFixture.of(node, Timeouts.DEFAULT));
         for (WatchIsr.Until until : WatchIsr.Until.values()) out.println(until);
-        for (KillNode.Mode mode : KillNode.Mode.values()) out.println(mode);
+        for (FaultRequest.Mode mode : FaultRequest.Mode.values()) out.println(mode);
     }
 }

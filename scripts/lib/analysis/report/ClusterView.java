@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.WatchIsr.QuorumSample;
 import scripts.WatchIsr.QuorumSample.Replica;
@@ -21,6 +20,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
 import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.steps.killnode.Target;
 
 /**
  * What the page shows of the running cluster: what watch-isr sees, and beside it each node's process or container and
@@ -30,7 +30,7 @@ public final class ClusterView {
     /** A voter's lag is not shown any more when it is older. */
     private static final Duration FRESH = Duration.ofSeconds(3);
 
-    private final Map<Integer, KillNode.Target> targets = new TreeMap<>();
+    private final Map<Integer, Target> targets = new TreeMap<>();
     private final Map<String, Integer> leaders = new HashMap<>();
     private String runtime;
     private TopicDetails topicDetails = TopicDetails.UNKNOWN;
@@ -39,7 +39,7 @@ public final class ClusterView {
     private QuorumSample quorum;
     private Instant quorumAt = Instant.EPOCH;
 
-    public synchronized void nodes(String runtime, List<KillNode.Target> nodes) {
+    public synchronized void nodes(String runtime, List<Target> nodes) {
         this.runtime = runtime;
         targets.clear();
         nodes.forEach(target -> targets.put(target.id(), target));
@@ -108,7 +108,7 @@ public final class ClusterView {
     }
 
     private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
-        KillNode.Target target = targets.get(id);
+        Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);
         node.put("port", seen.describePort(id));

@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.steps.killnode.Target;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
@@ -84,7 +84,7 @@ public final class LiveCluster {
     }
 
     /** Updates the list of processes or containers that run the nodes. */
-    public void updateNodes(String runtime, List<KillNode.Target> nodes) {
+    public void updateNodes(String runtime, List<Target> nodes) {
         view.nodes(runtime, nodes);
     }
 

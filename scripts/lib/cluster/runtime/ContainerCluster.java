@@ -9,7 +9,6 @@ import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.embedded.NodesFolder;
@@ -17,10 +16,13 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
-import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.os.DockerCommand;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.PortOwner;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.Docker;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 
 /** The containers of compose/compose.yaml, which travels with this script. */
 public class ContainerCluster extends ExperimentCluster {
@@ -36,13 +38,12 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     /** Returns what runs: the containers if one of them is up, else the processes. */
-    public static KillNode.RuntimeKind orProcesses() throws InterruptedException {
+    public static RuntimeKind orProcesses() throws InterruptedException {
         try {
-            boolean isUp =
-                    Standalone.call(KillNode::containers).stream().anyMatch(n -> n.state() != KillNode.State.DOWN);
-            return isUp ? KillNode.RuntimeKind.DOCKER : KillNode.RuntimeKind.EMBEDDED;
+            boolean isUp = Docker.containers().stream().anyMatch(n -> n.state() != Target.State.DOWN);
+            return isUp ? RuntimeKind.DOCKER : RuntimeKind.EMBEDDED;
         } catch (Cli.Exit noEngine) {
-            return KillNode.RuntimeKind.EMBEDDED;
+            return RuntimeKind.EMBEDDED;
         }
     }
 
@@ -82,10 +83,10 @@ public class ContainerCluster extends ExperimentCluster {
         long began = System.nanoTime();
         common.useOnly(Cli.Common.LAB_NODES, common.options.commandConfig);
         unpack();
-        List<KillNode.Target> before = KillNode.containers();
-        found = before.stream().anyMatch(n -> n.state() != KillNode.State.DOWN);
+        List<Target> before = Docker.containers();
+        found = before.stream().anyMatch(n -> n.state() != Target.State.DOWN);
         if (!before.isEmpty() && settings.timeouts().isPresent()) requireSameTimeouts();
-        if (!before.isEmpty() && before.stream().allMatch(KillNode.Target::isRunning)) {
+        if (!before.isEmpty() && before.stream().allMatch(Target::isRunning)) {
             up = true;
             report.accept(words.text("containers.found"));
             return;
@@ -109,18 +110,18 @@ public class ContainerCluster extends ExperimentCluster {
         }
     }
 
-    private void requireWhole(List<KillNode.Target> before) {
-        for (KillNode.Target n : before) {
-            if (List.of(KillNode.State.PAUSED, KillNode.State.DISCONNECTED).contains(n.state())) {
+    private void requireWhole(List<Target> before) {
+        for (Target n : before) {
+            if (List.of(Target.State.PAUSED, Target.State.DISCONNECTED).contains(n.state())) {
                 throw new Cli.Exit(Cli.REFUSED, words.text("containers.broken", n.name(), n.state(), n.id()));
             }
         }
     }
 
-    private void requirePorts(List<KillNode.Target> before) {
+    private void requirePorts(List<Target> before) {
         for (int id : NodeSpec.IDS) {
             int port = NodeSpec.clientPort(id);
-            boolean runs = before.stream().anyMatch(n -> n.id() == id && n.state() != KillNode.State.DOWN);
+            boolean runs = before.stream().anyMatch(n -> n.id() == id && n.state() != Target.State.DOWN);
             if (!runs && LocalNode.isOpen(port)) {
                 String who = PortOwner.describe(port);
                 throw new Cli.Exit(1, words.text("containers.port", port, NodeSpec.name(id), who));
@@ -128,7 +129,7 @@ public class ContainerCluster extends ExperimentCluster {
         }
     }
 
-    private void requireCompose(List<KillNode.Target> before) throws Exception {
+    private void requireCompose(List<Target> before) throws Exception {
         containersMade = before.isEmpty();
         if (containersMade && !run("docker", "ps", "-aq", "--filter", PROJECT).isBlank()) {
             throw new Cli.Exit(Cli.REFUSED, words.text("containers.strange"));
@@ -148,13 +149,13 @@ public class ContainerCluster extends ExperimentCluster {
     /** Also names the nodes that the lab has ended itself: their containers look the same. */
     @Override
     public Map<String, String> failures() throws Exception {
-        Map<Integer, KillNode.State> states = states();
+        Map<Integer, Target.State> states = states();
         Map<String, String> failures = new LinkedHashMap<>();
         for (int id : roles().nodes()) {
             String name = NodeSpec.name(id);
             if (!states.containsKey(id)) {
                 failures.put(name, words.text("node.removed", name));
-            } else if (states.get(id) == KillNode.State.DOWN) {
+            } else if (states.get(id) == Target.State.DOWN) {
                 failures.put(name, whyEnded(name));
             }
         }
@@ -186,8 +187,8 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     /** Returns what kill-node says of each node that has a container. */
-    Map<Integer, KillNode.State> states() throws InterruptedException {
-        return KillNode.containers().stream().collect(Collectors.toMap(KillNode.Target::id, KillNode.Target::state));
+    Map<Integer, Target.State> states() throws InterruptedException {
+        return Docker.containers().stream().collect(Collectors.toMap(Target::id, Target::state));
     }
 
     /** Returns a container's exit code, and whether it ran out of memory. */
@@ -238,8 +239,8 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     @Override
-    public KillNode.Access access() {
-        return new KillNode.Access(KillNode.RuntimeKind.DOCKER, NodesFolder.defaultDataDir(), null, null);
+    public Access access() {
+        return new Access(RuntimeKind.DOCKER, NodesFolder.defaultDataDir(), null, null);
     }
 
     @Override
@@ -264,8 +265,8 @@ public class ContainerCluster extends ExperimentCluster {
 
     /** A paused container could not end. */
     private void unpause() throws Exception {
-        for (KillNode.Target n : KillNode.containers()) {
-            if (n.state() == KillNode.State.PAUSED) {
+        for (Target n : Docker.containers()) {
+            if (n.state() == Target.State.PAUSED) {
                 control().restore(List.of(n.id()), ConcurrentHashMap.newKeySet());
             }
         }

@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -25,6 +24,9 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.core.util.Await;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** The cluster that an experiment runs on: brings it up, reaches its nodes, and ends only what it started. */
 public abstract class ExperimentCluster {
@@ -36,7 +38,7 @@ public abstract class ExperimentCluster {
 
     /** The options that choose the cluster, and the folder of the run. */
     public record Settings(
-            KillNode.RuntimeKind runtime,
+            RuntimeKind runtime,
             Optional<Timeouts> timeouts,
             Path dataDir,
             String killCommand,
@@ -182,7 +184,7 @@ public abstract class ExperimentCluster {
 
     /** Returns where the nodes' disks are, if this process can read them. */
     public Optional<Path> dataDir() {
-        return settings.runtime == KillNode.RuntimeKind.EMBEDDED ? Optional.of(settings.dataDir) : Optional.empty();
+        return settings.runtime == RuntimeKind.EMBEDDED ? Optional.of(settings.dataDir) : Optional.empty();
     }
 
     /** Returns whether it has no records and no groups from before this experiment. */
@@ -191,7 +193,7 @@ public abstract class ExperimentCluster {
     }
 
     public boolean isExternal() {
-        return settings.runtime == KillNode.RuntimeKind.EXTERNAL;
+        return settings.runtime == RuntimeKind.EXTERNAL;
     }
 
     /**
@@ -225,10 +227,10 @@ public abstract class ExperimentCluster {
     public void leave() throws Exception {}
 
     /** Returns how kill-node reaches the nodes. It treats any cluster with a command as an external one. */
-    public KillNode.Access access() {
+    public Access access() {
         return isExternal()
-                ? new KillNode.Access(settings.runtime, settings.dataDir, settings.killCommand, settings.startCommand)
-                : new KillNode.Access(settings.runtime, settings.dataDir, null, null);
+                ? new Access(settings.runtime, settings.dataDir, settings.killCommand, settings.startCommand)
+                : new Access(settings.runtime, settings.dataDir, null, null);
     }
 
     /** Returns the options that have a value. */
@@ -262,7 +264,7 @@ public abstract class ExperimentCluster {
     }
 
     /** Returns what knows its nodes' processes or containers. */
-    public KillNode.NodeRuntime nodeRuntime() throws Exception {
+    public NodeRuntime nodeRuntime() throws Exception {
         return control().runtime();
     }
 
@@ -276,7 +278,7 @@ public abstract class ExperimentCluster {
 
     /** Returns the command with which the user can restore these nodes. */
     public String restoreCommand(List<Integer> nodes) {
-        KillNode.Access access = access();
+        Access access = access();
         List<String> arguments =
                 new ArrayList<>(nodes.stream().map(String::valueOf).toList());
         arguments.addAll(options("--bootstrap-server", common.options.bootstrapServer));

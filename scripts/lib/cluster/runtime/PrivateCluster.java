@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodesFolder;
@@ -15,6 +14,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.RunLock;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * A new cluster that one run has to itself. It uses neither the data directory nor the ports of the user's cluster, and
@@ -40,8 +40,7 @@ public final class PrivateCluster extends ProcessCluster {
             Path dataDir = parent.resolve("cluster-" + number);
             Optional<RunLock> lock = tryReserve(dataDir, "a " + common.spec.name() + " run that writes to " + run);
             if (lock.isPresent()) {
-                Settings settings =
-                        new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, run);
+                Settings settings = new Settings(RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, run);
                 return new PrivateCluster(settings, lock.get(), common, words);
             }
         }

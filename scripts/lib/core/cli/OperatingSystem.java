@@ -152,4 +152,10 @@ public final class OperatingSystem {
                     .join();
         }
     }
+
+    /** The output goes to a file, so that the process never waits for a reader. */
+    public static Process launch(List<String> command, File log) throws IOException {
+        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectInput(NULL_DEVICE);
+        return builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log)).start();
+    }
 }

@@ -61,7 +61,7 @@ public class Output {
     public Executor writer = Runnable::run;
 
     /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-    UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+    public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
     // A command may replace out and err with writers that draw a progress bar.
     PrintWriter originalOut;

@@ -48,7 +48,7 @@ public final class ProgramSecrets {
     }
 
     /** Searches the command's own arguments. The environment matters only if one of them is a program. */
-    void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
+    public void collectTyped(List<String> arguments, List<CommandLine.Model.ArgSpec> matched) {
         var ownOptions =
                 matched.stream().filter(argument -> !isProgram(argument)).toList();
         new KafkaSecrets(secrets).addTyped(List.of(), ownOptions);

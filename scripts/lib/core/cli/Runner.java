@@ -30,7 +30,7 @@ public final class Runner {
     public ArgumentExpander expander = new ArgumentExpander();
 
     /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-    BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+    public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
     public Runner(Object command, Output output, ConnectionOptions connection) {
         this.output = output;
@@ -53,7 +53,7 @@ public final class Runner {
     }
 
     /** Like the default for the advice, but keeps --runtime and --data-dir too. */
-    String adaptAdviceWithRuntime(String message) {
+    public String adaptAdviceWithRuntime(String message) {
         return Invocation.adaptCommands(
                 message, name -> connection.optionsWithRuntimeFor(name, commandLine.getParseResult()));
     }

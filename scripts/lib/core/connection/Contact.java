@@ -108,7 +108,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
     }
 
     /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-    static List<Node> bootstrapNodes(Clients clients) {
+    public static List<Node> bootstrapNodes(Clients clients) {
         List<Node> typed = Endpoint.parse(clients.addresses());
         String lookup =
                 clients.properties().getProperty("client.dns.lookup", "").strip();

@@ -79,7 +79,7 @@ public final class Endpoint {
     }
 
     /** Kafka's response begins with its size, whose first byte is 0. */
-    static boolean respondsInPlaintext(Node node) {
+    public static boolean respondsInPlaintext(Node node) {
         return firstResponseByte(node) == 0;
     }
 

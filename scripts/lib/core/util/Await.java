@@ -55,4 +55,12 @@ public final class Await {
     public static void requireAlive(Future<?> task) throws Exception {
         if (task.isDone()) task.get();
     }
+
+    /** Sleeps between two looks at a condition, or fails if the deadline has passed. */
+    public static void pauseBefore(long deadlineNanos, String awaited) throws InterruptedException {
+        if (System.nanoTime() - deadlineNanos > 0) {
+            throw new Exit(MISSED, "Timed out (--timeout) while waiting for " + awaited + ".");
+        }
+        Thread.sleep(LOOK_MS);
+    }
 }

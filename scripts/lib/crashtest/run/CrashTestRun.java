@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -47,6 +46,7 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
@@ -175,7 +175,7 @@ public final class CrashTestRun extends RecordedRun {
 
     private ProcessCluster joinCluster(Path dataDir) {
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, folder.absolute());
+                RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, folder.absolute());
         return new ProcessCluster(settings, Set.copyOf(setup.run().topics()), common, words);
     }
 
@@ -185,7 +185,7 @@ public final class CrashTestRun extends RecordedRun {
                 : PrivateCluster.in(clustersDirectory(), timeouts, folder.absolute(), common, words);
         planned.require(request);
         planned.brokerProperties = options.effectiveBrokerProperties();
-        if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
+        if (scenario.parsed.needsLinks(RuntimeKind.EMBEDDED)) {
             planned.needLinks();
         }
 

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -25,6 +24,7 @@ import scripts.lib.core.os.RunLock;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.killnode.Injector;
 
 /**
  * An experiment that has a cluster and a run directory to itself. It starts the cluster and runs the {@link Engine}.
@@ -131,7 +131,7 @@ public abstract class RecordedRun implements Experiment {
 
         common.logs.add(folder::programLogs);
         common.listener = journal::record;
-        common.patience = KillNode.undoPatience(common.options.timeout);
+        common.patience = Injector.undoPatience(common.options.timeout);
         ClusterWatch watch = new ClusterWatch(cluster, watchedTopics, this::onSnapshot);
         rig = new Rig(cluster, new Faults(cluster, ownTopics), watch, journal, alarm);
     }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.core.cli.Cli;
@@ -24,6 +23,7 @@ import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.killnode.Effect;
 
 /** Performs the actions of a scenario, and groups them into the journal's steps. */
 public final class ScenarioRun implements FaultSite {
@@ -292,7 +292,7 @@ public final class ScenarioRun implements FaultSite {
         all(Writing.class).forEach(Writing::reportLongestStall);
     }
 
-    private void reportForecast(List<KillNode.Effect> effects) {
+    private void reportForecast(List<Effect> effects) {
         Stream<String> sentences = effects.stream()
                 .map(effect -> journal.text(
                         "foreseen." + effect.key(), effect.arguments().toArray()));

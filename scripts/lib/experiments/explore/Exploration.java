@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
-import scripts.KillNode;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
@@ -23,6 +22,7 @@ import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.steps.killnode.Injector;
 
 /** Runs random schedules until one fails or the time is up. It then shrinks, saves and replays the failing schedule. */
 public final class Exploration {
@@ -71,7 +71,7 @@ public final class Exploration {
     public int run() throws Exception {
         OwnFiles.makeFolders(home);
         OwnFiles.requireAlone(home);
-        common.patience = KillNode.undoPatience(common.options.timeout);
+        common.patience = Injector.undoPatience(common.options.timeout);
         try (RunLock lock = RunLock.take(home, "The directory " + home, "another exploration");
                 Interrupts interrupts = new Interrupts(this::requestStop, this::abandon)) {
             directory = createDirectory();

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.steps.killnode.NodeRuntime;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
@@ -54,7 +54,7 @@ public final class LabDashboard implements Closeable {
     /** Polls the processes and the topics' sizes in the background, because snapshots lack them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
         repeat(background, () -> {
-            KillNode.NodeRuntime runtime = cluster.nodeRuntime();
+            NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
         });
         repeat(background, () -> liveCluster.watchTopics(cluster.common.clients()));

@@ -10,7 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import scripts.KillNode;
 import scripts.lib.checks.reported.ProcessedOption;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.verdict.GuaranteeOption;
@@ -22,6 +21,7 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.teaching.mystery.MysteryOptions;
 
 /** The command-line options that select an experiment's scenario, load, clients and cluster. */
@@ -87,7 +87,7 @@ public final class LabOptions {
                     + " uses the containers in compose/compose.yaml, and 'external' uses the cluster that you specify"
                     + " with --bootstrap-server. 'auto' uses the containers if they are running, and local processes"
                     + " otherwise.")
-    public KillNode.RuntimeKind runtime;
+    public RuntimeKind runtime;
 
     @Option(
             names = "--kill-command",
@@ -156,7 +156,7 @@ public final class LabOptions {
 
     /** Returns true if the lab runs against the user's cluster. */
     public boolean isExternal() {
-        return runtime == KillNode.RuntimeKind.EXTERNAL;
+        return runtime == RuntimeKind.EXTERNAL;
     }
 
     /** Returns the command that starts the user's producer, or null if the built-in producer is used. */
@@ -224,18 +224,18 @@ public final class LabOptions {
         }
 
         Cli.require(
-                !settings.batchReplication || runtime == KillNode.RuntimeKind.EMBEDDED,
+                !settings.batchReplication || runtime == RuntimeKind.EMBEDDED,
                 "--batch-replication works only with embedded nodes. Remove either --batch-replication or --runtime.");
         if (settings.kafka != null) {
             Cli.require(
-                    runtime == KillNode.RuntimeKind.EMBEDDED,
+                    runtime == RuntimeKind.EMBEDDED,
                     "--kafka works only with embedded nodes. Remove either --kafka or --runtime.");
             settings.kafka = BrokerJars.fullVersion(settings.kafka);
         }
 
         settings.brokerProperties.validate();
         Cli.require(
-                settings.brokerProperties.values.isEmpty() || runtime == KillNode.RuntimeKind.EMBEDDED,
+                settings.brokerProperties.values.isEmpty() || runtime == RuntimeKind.EMBEDDED,
                 "--broker-property works only with embedded nodes. Remove either --broker-property or --runtime.");
     }
 
@@ -301,7 +301,7 @@ public final class LabOptions {
         } else if (!scenario.name.equals("classic")) {
             command.append(" --scenario ").append(Invocation.quoteForNotebook(scenario.name));
         }
-        if (runtime != KillNode.RuntimeKind.EMBEDDED) {
+        if (runtime != RuntimeKind.EMBEDDED) {
             command.append(" --runtime ").append(runtime.name().toLowerCase(Locale.ROOT));
         }
         if (!timeoutsName.isEmpty()) {

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.reported.StoredOptions;
@@ -48,6 +47,7 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
+import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.teaching.mystery.MysteryFault;
 
 /** One run of the classic lab: its topics, its load test, its producer and consumers, and its notebook. */
@@ -88,7 +88,7 @@ public final class LabRun extends RecordedRun {
     private final boolean isTrial;
     private final LabVerdict verdict = new LabVerdict();
 
-    private KillNode.RuntimeKind runtime;
+    private RuntimeKind runtime;
     private LabScenario scenario;
     private LabScreen screen;
     private LabProducer producer;
@@ -148,11 +148,11 @@ public final class LabRun extends RecordedRun {
     }
 
     /** A data directory names a cluster, so the containers must not be used in its place. */
-    private KillNode.RuntimeKind chooseRuntime() throws Exception {
-        if (choice.runtime != KillNode.RuntimeKind.AUTO) {
+    private RuntimeKind chooseRuntime() throws Exception {
+        if (choice.runtime != RuntimeKind.AUTO) {
             return choice.runtime;
         }
-        return common.isTyped("--data-dir") ? KillNode.RuntimeKind.EMBEDDED : ContainerCluster.orProcesses();
+        return common.isTyped("--data-dir") ? RuntimeKind.EMBEDDED : ContainerCluster.orProcesses();
     }
 
     private void reserveClusterAndDirectory(Messages words) throws Exception {
@@ -204,7 +204,7 @@ public final class LabRun extends RecordedRun {
         };
 
         // If only some mysteries had links, the links would reveal the fault.
-        if ((riddle != null && runtime == KillNode.RuntimeKind.EMBEDDED) || scenario.needsLinks(runtime)) {
+        if ((riddle != null && runtime == RuntimeKind.EMBEDDED) || scenario.needsLinks(runtime)) {
             planned.needLinks();
         }
         if (planned.dataDir().isPresent()) {

@@ -1,16 +1,16 @@
 package scripts.lib.experiments.lab;
 
 import java.util.List;
-import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** Warns about the options and the scenario's settings that don't apply to a run of the lab. */
 final class UnusedSettings {
     private UnusedSettings() {}
 
     static void report(LabOptions options, LabScenario scenario, Cli.Common common) {
-        if (options.runtime == KillNode.RuntimeKind.DOCKER && common.isTyped("--data-dir")) {
+        if (options.runtime == RuntimeKind.DOCKER && common.isTyped("--data-dir")) {
             common.warnAboutUnused("--data-dir", "it applies only to embedded nodes");
         }
 

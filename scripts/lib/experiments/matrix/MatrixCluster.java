@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
-import scripts.KillNode;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -25,7 +24,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.NamedCluster;
-import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.LivePrograms;
@@ -37,18 +35,23 @@ import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.power.PowerCut;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.Predictor;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 
 /** The cluster of a matrix: one that was running, or one that the matrix starts beside the user's, and deletes. */
 public final class MatrixCluster {
-    private static final Set<KillNode.RuntimeKind> MAY_BE_STARTED =
-            Set.of(KillNode.RuntimeKind.AUTO, KillNode.RuntimeKind.EMBEDDED);
+    private static final Set<RuntimeKind> MAY_BE_STARTED = Set.of(RuntimeKind.AUTO, RuntimeKind.EMBEDDED);
 
     /** What a matrix creates, by the beginnings of the names. */
     private static final List<String> TOPICS = List.of(MatrixFolder.TOPIC);
 
     private final Messages words = Messages.of("en", ExperimentCluster.MESSAGES);
     private final Cli.Common common;
-    private final KillNode.Access access;
+    private final Access access;
     private final Path run;
     private final Interrupts interrupts = new Interrupts(this::nameCleanup, this::nameUndone);
     private boolean keepsEligibleLeaders;
@@ -71,13 +74,13 @@ public final class MatrixCluster {
     Optional<String> doubtAboutFault = Optional.empty();
 
     /** @param run the folder of the matrix */
-    public MatrixCluster(Cli.Common common, KillNode.Access access, Path run, MatrixChoice options) {
+    public MatrixCluster(Cli.Common common, Access access, Path run, MatrixChoice options) {
         this.common = common;
         this.access = access;
         program = options.program();
         word = options.own.storedOptions;
         this.run = run.toAbsolutePath().normalize();
-        common.patience = KillNode.undoPatience(common.options.timeout);
+        common.patience = Injector.undoPatience(common.options.timeout);
     }
 
     Admin admin() throws Exception {
@@ -109,18 +112,18 @@ public final class MatrixCluster {
     }
 
     /** Returns the runtime of the cluster to test, or nothing if the matrix should start its own cluster. */
-    public Optional<KillNode.NodeRuntime> find() throws Exception {
+    public Optional<NodeRuntime> find() throws Exception {
         if (access.isExternal()) {
             Cli.require(access.killCommand() != null && access.startCommand() != null, words.text("external.commands"));
-            KillNode.NodeRuntime external = new NodeControl(access, common).runtime();
+            NodeRuntime external = new NodeControl(access, common).runtime();
             common.requireReachable();
             return Optional.of(external);
         }
 
-        boolean isLocalChosen = common.isTyped("--runtime") && access.kind() != KillNode.RuntimeKind.AUTO;
+        boolean isLocalChosen = common.isTyped("--runtime") && access.kind() != RuntimeKind.AUTO;
         Optional<NamedCluster> named =
                 NamedCluster.findOtherThanLab(common).filter(cluster -> cluster.isTyped() || !isLocalChosen);
-        Optional<KillNode.NodeRuntime> running = findRunningLocally();
+        Optional<NodeRuntime> running = findRunningLocally();
         if (running.isEmpty() && named.isPresent()) {
             common.requireReachable();
             throw new Cli.Exit(
@@ -137,12 +140,10 @@ public final class MatrixCluster {
         return running;
     }
 
-    private Optional<KillNode.NodeRuntime> findRunningLocally() throws Exception {
+    private Optional<NodeRuntime> findRunningLocally() throws Exception {
         try {
-            KillNode.NodeRuntime runtime = new NodeControl(access, common).runtime();
-            return KillNode.Target.areAllDown(Standalone.call(runtime::nodes))
-                    ? Optional.empty()
-                    : Optional.of(runtime);
+            NodeRuntime runtime = new NodeControl(access, common).runtime();
+            return Target.areAllDown(runtime.nodes()) ? Optional.empty() : Optional.of(runtime);
         } catch (Cli.Exit e) {
             if (e.code != Cli.UNREACHABLE || !MAY_BE_STARTED.contains(access.kind())) {
                 throw e;
@@ -152,7 +153,7 @@ public final class MatrixCluster {
     }
 
     /** Refuses options that name a cluster, because a list of programs runs on new clusters. */
-    public static void requireNoneNamed(Cli.Common common, KillNode.Access access) {
+    public static void requireNoneNamed(Cli.Common common, Access access) {
         boolean isNamed =
                 NamedCluster.find(common).filter(NamedCluster::isTyped).isPresent();
         Cli.require(
@@ -170,16 +171,16 @@ public final class MatrixCluster {
     }
 
     /** Uses a cluster that was found, unless another command left a fault there: it would count as a run's own. */
-    public void use(KillNode.NodeRuntime runtime) throws Exception {
-        if (runtime.kind() == KillNode.RuntimeKind.EMBEDDED) {
+    public void use(NodeRuntime runtime) throws Exception {
+        if (runtime.kind() == RuntimeKind.EMBEDDED) {
             requireTopicDeletion();
         }
 
-        List<KillNode.Target> nodes = runtime.nodes();
-        List<KillNode.Target> gone = KillNode.findGone(common.clients(KillNode.Clients::new), nodes);
-        for (KillNode.Target node : nodes) {
+        List<Target> nodes = runtime.nodes();
+        List<Target> gone = Predictor.findGone(common.clients(), nodes);
+        for (Target node : nodes) {
             if (gone.contains(node)) {
-                String state = node.state() == KillNode.State.UNKNOWN ? " isn't responding" : " is " + node.state();
+                String state = node.state() == Target.State.UNKNOWN ? " isn't responding" : " is " + node.state();
                 throw new Cli.Exit(
                         Cli.REFUSED,
                         node.name() + state + ", but each run must start with a healthy cluster. Run"
@@ -230,14 +231,14 @@ public final class MatrixCluster {
 
         common.say("Starting three nodes with %s timeouts ...", timeouts);
         Path folder = access.dataDir().toAbsolutePath().resolveSibling("matrix");
-        ExperimentCluster.Settings settings = settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), folder);
+        ExperimentCluster.Settings settings = settings(RuntimeKind.EMBEDDED, Optional.of(timeouts), folder);
         ExperimentCluster own = new ProcessCluster(settings, Set.of(), connection(), words);
         if (hasLinks) own.needLinks();
         begin(own);
         keepsEligibleLeaders = true; // as a new cluster of this version does
     }
 
-    private ExperimentCluster.Settings settings(KillNode.RuntimeKind kind, Optional<Timeouts> timeouts, Path dataDir) {
+    private ExperimentCluster.Settings settings(RuntimeKind kind, Optional<Timeouts> timeouts, Path dataDir) {
         return new ExperimentCluster.Settings(
                 kind, timeouts, dataDir, access.killCommand(), access.startCommand(), run);
     }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Node;
-import scripts.KillNode;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.ProcessFault;
+import scripts.lib.steps.killnode.Selector;
 
 /**
  * Generates the scenario of a cell. It injects the fault, awaits its effect, and keeps it for the requested time. The
@@ -84,7 +84,7 @@ final class MatrixScenario {
     private ScenarioAction onLeader() throws Exception {
         Set<Integer> avoided = new HashSet<>(Set.of(load.controller()));
         if (group.isPresent()) {
-            avoided.add(KillNode.coordinator(load.admin, group.get()).id());
+            avoided.add(Selector.coordinator(load.admin, group.get()).id());
         }
 
         List<Integer> leaders = load.leaders(load.topic).stream().map(Node::id).toList();

@@ -17,7 +17,6 @@ import java.util.regex.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.*;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
@@ -26,6 +25,7 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NodeSyntax;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * What is done to the cluster under the running producer, read from a small text, one action a line
@@ -82,8 +82,8 @@ public final class LabScenario {
     }
 
     /** Throws an Exit if the lab cannot do an action to nodes of this runtime. */
-    public void requireRuntime(KillNode.RuntimeKind runtime, Messages words) {
-        boolean isEmbedded = runtime == KillNode.RuntimeKind.EMBEDDED;
+    public void requireRuntime(RuntimeKind runtime, Messages words) {
+        boolean isEmbedded = runtime == RuntimeKind.EMBEDDED;
         if (settings.hasTopology() && !isEmbedded) {
             throw new Cli.Exit(Cli.USAGE, words.text("runtime.embedded", "set"));
         }
@@ -109,8 +109,8 @@ public final class LabScenario {
     }
 
     /** Returns whether nodes of this runtime have to be started in a way that their links can be cut. */
-    public boolean needsLinks(KillNode.RuntimeKind runtime) {
-        return runtime == KillNode.RuntimeKind.EMBEDDED && needs(Fault.Need.LINKS);
+    public boolean needsLinks(RuntimeKind runtime) {
+        return runtime == RuntimeKind.EMBEDDED && needs(Fault.Need.LINKS);
     }
 
     /** Returns whether the producer has to reach the cluster through a witness. */

@@ -12,13 +12,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.util.Await;
+import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.killnode.Target;
 
 /** Keeps an experiment from passing if the user's kill or start command has succeeded without an effect. */
 public final class CommandEvidence {
@@ -40,7 +41,7 @@ public final class CommandEvidence {
     private final ExperimentCluster cluster;
 
     /** The nodes whose start command has run, and that haven't been seen since, by their IDs. */
-    private final Map<Integer, KillNode.Target> starting = new ConcurrentHashMap<>();
+    private final Map<Integer, Target> starting = new ConcurrentHashMap<>();
 
     /** For each of those nodes that is a voter, its last fetch from the leader at the first look. */
     private final Map<Integer, Long> firstFetchesMs = new ConcurrentHashMap<>();
@@ -52,11 +53,11 @@ public final class CommandEvidence {
     }
 
     /** Throws {@link Missing} unless every one of the faults is confirmed. */
-    void requireEffect(List<KillNode.Done> faults) {
+    void requireEffect(List<Injector.Done> faults) {
         faults.forEach(fault -> starting.remove(fault.node().id()));
-        List<KillNode.Target> unaffected = faults.stream()
+        List<Target> unaffected = faults.stream()
                 .filter(fault -> !fault.isConfirmed())
-                .map(KillNode.Done::node)
+                .map(Injector.Done::node)
                 .toList();
         if (unaffected.isEmpty()) {
             return;
@@ -73,7 +74,7 @@ public final class CommandEvidence {
     }
 
     /** A node may need other nodes to finish starting, so its return is checked only later. */
-    void expectBack(List<KillNode.Target> nodes) {
+    void expectBack(List<Target> nodes) {
         if (cluster.isExternal()) {
             nodes.forEach(node -> starting.put(node.id(), node));
             nodes.forEach(node -> firstFetchesMs.remove(node.id()));
@@ -131,7 +132,7 @@ public final class CommandEvidence {
         return fetching;
     }
 
-    private static String names(Collection<KillNode.Target> nodes) {
-        return nodes.stream().map(KillNode.Target::name).sorted().collect(Collectors.joining(", "));
+    private static String names(Collection<Target> nodes) {
+        return nodes.stream().map(Target::name).sorted().collect(Collectors.joining(", "));
     }
 }

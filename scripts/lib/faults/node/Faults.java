@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.FailedLogs;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -33,7 +32,6 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
@@ -42,6 +40,11 @@ import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.power.CutOptions;
 import scripts.lib.faults.power.PowerCut;
+import scripts.lib.steps.killnode.Effect;
+import scripts.lib.steps.killnode.FaultRequest;
+import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.killnode.Target;
 
 /** Breaks nodes of an experiment's cluster and restores them, and knows which are broken and which were touched. */
 public class Faults {
@@ -51,7 +54,7 @@ public class Faults {
     public final CommandEvidence evidence;
 
     /** Gets what kill-node foresees of a fault, before it is done; null: kill-node says it. */
-    public Consumer<List<KillNode.Effect>> forecast;
+    public Consumer<List<Effect>> forecast;
 
     private final ExperimentCluster cluster;
     private final List<String> topics;
@@ -62,7 +65,7 @@ public class Faults {
 
     private final Set<Integer> touched = new HashSet<>();
     /** Returns the nodes of a fault that is in progress. */
-    private volatile Supplier<List<KillNode.Target>> breaking = List::of;
+    private volatile Supplier<List<Target>> breaking = List::of;
 
     /** @param topics of the experiment, or their beginnings: with others, the power is not cut */
     public Faults(ExperimentCluster cluster, List<String> topics) {
@@ -128,14 +131,14 @@ public class Faults {
     public Injection signal(String target, ClusterSite.Signal signal) throws Exception {
         Instant before = Instant.now();
         long beganNanos = System.nanoTime();
-        List<KillNode.Done> done = breakNodes(signal, target);
+        List<Injector.Done> done = breakNodes(signal, target);
         evidence.requireEffect(done);
         return injection(done, before, beganNanos, index -> List.of(means(signal)));
     }
 
     /** @param details returns the further arguments of the "done" message for the node with the given index */
     private static Injection injection(
-            List<KillNode.Done> done, Instant before, long beganNanos, IntFunction<List<Object>> details) {
+            List<Injector.Done> done, Instant before, long beganNanos, IntFunction<List<Object>> details) {
         List<List<Object>> reports = new ArrayList<>();
         for (int i = 0; i < done.size(); i++) {
             List<Object> report = new ArrayList<>(
@@ -150,8 +153,8 @@ public class Faults {
 
     /** See {@link ClusterSite#breakNode}. */
     public Injection breakNode(int id, String mode, FaultTask inject, FaultTask revert) throws Exception {
-        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
-        KillNode.Target node = node(id);
+        NodeRuntime runtime = cluster.nodeRuntime();
+        Target node = node(id);
         revertsByNode.put(id, () -> {
             revert.run();
             cluster.emit(new RestoredEvent(id, node.name(), runtime.name(), Instant.now()));
@@ -161,8 +164,8 @@ public class Faults {
 
     /** See {@link ClusterSite#endNode}. */
     public Injection endNode(int id, String mode, FaultTask inject) throws Exception {
-        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
-        KillNode.Target node = node(id);
+        NodeRuntime runtime = cluster.nodeRuntime();
+        Target node = node(id);
         addBroken(id);
 
         inject.run();
@@ -180,9 +183,9 @@ public class Faults {
         return Math.max(began, Math.min(done, nanoTime));
     }
 
-    private List<KillNode.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
-        var fault = new KillNode.Fault(
-                List.of(target), KillNode.Mode.valueOf(signal.name()), true, cluster.common.options.timeout);
+    private List<Injector.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
+        var fault = new FaultRequest(
+                List.of(target), FaultRequest.Mode.valueOf(signal.name()), true, cluster.common.options.timeout);
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
         AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());
@@ -194,10 +197,10 @@ public class Faults {
             return control.inject(fault, timedForecast);
         } catch (Cli.Exit e) {
             // A shutdown that times out is still a fault, but kill-node reports a fault only once it is complete.
-            List<KillNode.Target> affected = control.injector().affected();
+            List<Target> affected = control.injector().affected();
             boolean isShuttingDown = signal == ClusterSite.Signal.STOP && e.code == Cli.MISSED && !cluster.isExternal();
             if (isShuttingDown && !affected.isEmpty()) {
-                KillNode.Target node = affected.get(affected.size() - 1);
+                Target node = affected.get(affected.size() - 1);
                 String runtime = control.runtime().name();
                 cluster.emit(
                         new FaultEvent(node.id(), node.name(), fault.mode().toString(), runtime, signalledAt.get()));
@@ -278,7 +281,7 @@ public class Faults {
                 NodeControl control = cluster.control();
                 boolean waits =
                         awaitsCluster && control.runtime().nodes().stream().allMatch(node -> ids.contains(node.id()));
-                List<KillNode.Target> nodes = control.restore(signalled, restored);
+                List<Target> nodes = control.restore(signalled, restored);
                 evidence.expectBack(nodes);
                 if (waits) {
                     awaitResponses(control, nodes);
@@ -291,12 +294,9 @@ public class Faults {
         }
     }
 
-    private void awaitResponses(NodeControl control, List<KillNode.Target> nodes) throws Exception {
+    private void awaitResponses(NodeControl control, List<Target> nodes) throws Exception {
         try {
-            Standalone.call(() -> {
-                control.injector().awaitResponses(nodes);
-                return null;
-            });
+            control.injector().awaitResponses(nodes);
         } catch (Cli.Exit failure) {
             throw cluster.dataDir()
                     .map(directory -> FailedLogs.keep(failure, new LocalCluster(directory)))
@@ -320,7 +320,7 @@ public class Faults {
         return cluster.control().injector().resolve(List.of(target)).get(0).id();
     }
 
-    public KillNode.Target node(int id) throws Exception {
+    public Target node(int id) throws Exception {
         return cluster.nodeRuntime().nodes().stream()
                 .filter(node -> node.id() == id)
                 .findFirst()
@@ -336,16 +336,16 @@ public class Faults {
             restore(List.of(id), restored -> {});
         }
 
-        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
-        KillNode.Target node = node(id);
-        String mode = KillNode.Mode.PAUSE.toString();
+        NodeRuntime runtime = cluster.nodeRuntime();
+        Target node = node(id);
+        String mode = FaultRequest.Mode.PAUSE.toString();
         long periodMs = pause.plus(rest).toMillis();
         addBroken(id);
         cluster.emit(new FaultEvent(id, node.name(), mode, runtime.name(), Instant.now(), pause.toMillis(), periodMs));
 
         int pauses = 0;
         for (long endNanos = System.nanoTime() + total.toNanos(); System.nanoTime() < endNanos; pauses++) {
-            runtime.fault(node, KillNode.Mode.PAUSE);
+            runtime.fault(node, FaultRequest.Mode.PAUSE);
             Thread.sleep(pause.toMillis());
             duringPause.run();
             runtime.restore(node);

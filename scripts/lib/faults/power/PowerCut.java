@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.*;
 import java.util.function.Consumer;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.DataLock;
 import scripts.lib.cluster.embedded.LocalCluster;
@@ -13,15 +12,24 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.Effect;
+import scripts.lib.steps.killnode.FaultRequest;
+import scripts.lib.steps.killnode.ForecastEvent;
+import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.killnode.Plan;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 
 /** Kills nodes of the embedded cluster, and takes from their disks what was not certainly flushed. */
 public final class PowerCut {
     /** What a node lost. @param records in all partitions, acknowledged or not */
-    public record Loss(KillNode.Done fault, int partitions, long records) {}
+    public record Loss(Injector.Done fault, int partitions, long records) {}
 
     public static final String RACK = "rack:";
 
@@ -30,7 +38,7 @@ public final class PowerCut {
     private final Cli.Common common;
     private NodeControl control;
     /** As that of kill-node. */
-    public Consumer<List<KillNode.Effect>> forecast;
+    public Consumer<List<Effect>> forecast;
 
     public PowerCut(Path dataDir, CutOptions options, Cli.Common common) {
         cluster = new LocalCluster(dataDir);
@@ -62,9 +70,7 @@ public final class PowerCut {
     public List<Integer> broken() {
         return control == null
                 ? List.of()
-                : control.injector().affected().stream()
-                        .map(KillNode.Target::id)
-                        .toList();
+                : control.injector().affected().stream().map(Target::id).toList();
     }
 
     // ---- The cut ----
@@ -81,14 +87,13 @@ public final class PowerCut {
         }
         requireOnly(options.onlyTopics, policies.keySet());
 
-        var fault = new KillNode.Fault(KillNode.readTargets(nodesOrRoles()), KillNode.Mode.KILL, options.force);
-        control = new NodeControl(
-                new KillNode.Access(KillNode.RuntimeKind.EMBEDDED, cluster.dataDir, null, null), common);
+        var fault = new FaultRequest(InputParser.expandStdin(nodesOrRoles()), FaultRequest.Mode.KILL, options.force);
+        control = new NodeControl(new Access(RuntimeKind.EMBEDDED, cluster.dataDir, null, null), common);
         if (options.dryRun) {
-            KillNode.Plan plan = control.injector().plan(fault);
+            Plan plan = control.injector().plan(fault);
             preview(plan.nodes(), policies);
-            KillNode.describeDryRun(plan).forEach(common::say);
-            common.emit(KillNode.ForecastEvent.of("power-off", plan));
+            plan.describeDryRun().forEach(common::say);
+            common.emit(ForecastEvent.of("power-off", plan));
             return List.of();
         }
 
@@ -168,18 +173,18 @@ public final class PowerCut {
         return nodes;
     }
 
-    private void preview(List<KillNode.Target> nodes, Map<String, FlushPolicy> policies) throws IOException {
-        for (KillNode.Target target : nodes) {
+    private void preview(List<Target> nodes, Map<String, FlushPolicy> policies) throws IOException {
+        for (Target target : nodes) {
             DyingNode node = new DyingNode(cluster.node(target.id()), policies);
             List<DiskCut.End> ends = node.unflushed(Instant.now(), options.unsynced, options.torn);
             common.say("%s", describe(target.name() + " would lose ", ends));
         }
     }
 
-    private List<Loss> cut(List<KillNode.Done> dead, Map<String, FlushPolicy> policies) throws Exception {
+    private List<Loss> cut(List<Injector.Done> dead, Map<String, FlushPolicy> policies) throws Exception {
         List<Loss> losses = new ArrayList<>();
         try (DataLock held = new DataLock(cluster.dataDir, common)) {
-            for (KillNode.Done fault : dead) {
+            for (Injector.Done fault : dead) {
                 LocalNode node = cluster.node(fault.node().id());
                 if (node.process().isPresent()) {
                     throw new Cli.Exit(
@@ -195,7 +200,7 @@ public final class PowerCut {
         return losses;
     }
 
-    private Loss report(KillNode.Done fault, List<DiskCut.End> ends) {
+    private Loss report(Injector.Done fault, List<DiskCut.End> ends) {
         long records = ends.stream().mapToLong(DiskCut.End::records).sum();
         String name = fault.node().name();
         common.emit(

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.ProcessFault;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
  * A fault that students must identify. Each fault has scenario steps that inject it and then wait until its symptoms
@@ -98,7 +98,7 @@ public enum MysteryFault {
      * @param student the student's name, or an empty string
      * @param level the level to choose from, or null for all levels
      */
-    static Drawn draw(long seed, String student, KillNode.RuntimeKind runtime, Integer level) {
+    static Drawn draw(long seed, String student, RuntimeKind runtime, Integer level) {
         List<MysteryFault> candidates = Stream.of(values())
                 .filter(fault -> fault.isSupportedBy(runtime) && (level == null || level == fault.level))
                 .toList();
@@ -114,7 +114,7 @@ public enum MysteryFault {
         MysteryFault fault = candidates.get(random.nextInt(candidates.size()));
 
         // Drawing again keeps all other seeds the same as on other systems. A refusal would reveal the fault.
-        boolean hasSignals = runtime != KillNode.RuntimeKind.EMBEDDED || OperatingSystem.hasSignals();
+        boolean hasSignals = runtime != RuntimeKind.EMBEDDED || OperatingSystem.hasSignals();
         while (fault.kind.needs(Fault.Need.NODE_SIGNALS) && !hasSignals) {
             fault = candidates.get(random.nextInt(candidates.size()));
         }
@@ -128,8 +128,8 @@ public enum MysteryFault {
     }
 
     /** The lab can inject link faults only between nodes that it runs as local processes. */
-    private boolean isSupportedBy(KillNode.RuntimeKind runtime) {
-        return !kind.needs(Fault.Need.EMBEDDED_NODES) || runtime == KillNode.RuntimeKind.EMBEDDED;
+    private boolean isSupportedBy(RuntimeKind runtime) {
+        return !kind.needs(Fault.Need.EMBEDDED_NODES) || runtime == RuntimeKind.EMBEDDED;
     }
 
     /** Returns true if the first step uses this scenario keyword, such as {@code kill} or {@code cut}. */

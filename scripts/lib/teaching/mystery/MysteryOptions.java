@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** The {@code lab} options that run a mystery instead of a scenario. */
 public final class MysteryOptions {
@@ -76,7 +76,7 @@ public final class MysteryOptions {
     }
 
     /** Chooses the mystery, with a random seed if none was given. Returns null without {@code --mystery}. */
-    public MysteryFault.Drawn draw(KillNode.RuntimeKind runtime) {
+    public MysteryFault.Drawn draw(RuntimeKind runtime) {
         if (!isEnabled) {
             return null;
         }

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import scripts.KillNode;
-import scripts.lib.core.cli.Standalone;
+import scripts.lib.steps.killnode.DockerEngine;
 
 /** Sends requests to the Docker engine. An interrupt doesn't cancel one. This class is thread-safe. */
 final class EngineClient {
@@ -23,7 +22,7 @@ final class EngineClient {
     private static final Set<Integer> IMPOSSIBLE_STATUSES = Set.of(
             HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT, HttpURLConnection.HTTP_NOT_MODIFIED);
 
-    private final KillNode.DockerEngine docker = Standalone.call(() -> new KillNode.DockerEngine(TIMEOUT));
+    private final DockerEngine docker = new DockerEngine(TIMEOUT);
 
     URI address() {
         return docker.uri;
@@ -31,7 +30,7 @@ final class EngineClient {
 
     /** Throws {@link Cli.Exit} if the engine is unreachable or rejects the request. */
     <T> T ask(Function<DockerClient, T> request) {
-        return Standalone.call(() -> docker.ask(TIMEOUT, () -> request.apply(docker.engine)));
+        return docker.ask(TIMEOUT, () -> request.apply(docker.engine));
     }
 
     /** Returns nothing if the request has no result, or if its subject is gone or is already in the wanted state. */

@@ -12,9 +12,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
-import scripts.KillNode;
 import scripts.lib.checks.log.NodeConnection;
 import scripts.lib.core.util.Await;
+import scripts.lib.steps.killnode.Selector;
 
 /**
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
@@ -39,7 +39,7 @@ record TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traf
     /** Returns false while the group's coordinator is down or is being replaced. */
     private boolean tryEndSession(AppMember member) throws InterruptedException {
         try {
-            Node coordinator = KillNode.coordinator(admin, member.group());
+            Node coordinator = Selector.coordinator(admin, member.group());
             try (NodeConnection connection =
                     new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
                 return SESSION_IS_GONE.containsAll(

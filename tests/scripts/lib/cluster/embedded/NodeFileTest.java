@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.KillNode;
 import scripts.Nodes;
 import scripts.lib.core.os.LocalProcess;
+import scripts.lib.steps.killnode.Embedded;
+import scripts.lib.steps.killnode.FaultRequest;
+import scripts.lib.steps.killnode.NodeRuntime;
 import support.TestCluster;
 
 /** Checks which node.json kill-node and start-node trust, and which processes they signal. */
@@ -288,13 +291,13 @@ public class NodeFileTest {
                     start.toString());
             assertFalse(Files.exists(temp.resolve("started")), "a second process was started");
         }
-        fault(KillNode.Mode.KILL);
+        fault(FaultRequest.Mode.KILL);
         assertEquals(128 + 9, node.waitFor());
     }
 
     /** Breaks the node without the cluster, which kill-node would ask for the impact. */
-    private void fault(KillNode.Mode mode) throws Exception {
-        KillNode.NodeRuntime runtime = new KillNode.Embedded(temp.resolve("cluster"), TestCluster.PATIENCE);
+    private void fault(FaultRequest.Mode mode) throws Exception {
+        NodeRuntime runtime = new Embedded(temp.resolve("cluster"), TestCluster.PATIENCE);
         runtime.fault(runtime.nodes().get(0), mode);
     }
 
@@ -331,7 +334,7 @@ public class NodeFileTest {
         assertTrue(
                 start.err().contains("nothing to restore, because the selected nodes are already running."),
                 start.toString());
-        fault(KillNode.Mode.KILL);
+        fault(FaultRequest.Mode.KILL);
         assertEquals(128 + 9, node.waitFor());
     }
 

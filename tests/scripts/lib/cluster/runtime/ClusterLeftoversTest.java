@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterEnd;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.LocalCluster;
@@ -21,6 +20,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 
 /** Tests what is done with nodes that others left or that end by themselves, from planted folders of nodes. */
 class ClusterLeftoversTest {
@@ -45,7 +46,7 @@ class ClusterLeftoversTest {
         common.out = ExperimentCluster.quiet();
         common.err = ExperimentCluster.quiet();
         ExperimentCluster.Settings settings =
-                new ExperimentCluster.Settings(KillNode.RuntimeKind.EMBEDDED, Optional.empty(), home, null, null, RUN);
+                new ExperimentCluster.Settings(RuntimeKind.EMBEDDED, Optional.empty(), home, null, null, RUN);
         return new ProcessCluster(settings, Set.of("test_topic", "critical_data"), common, EN);
     }
 
@@ -166,13 +167,13 @@ class ClusterLeftoversTest {
     @Test
     void aContainerThatSomebodyElseEndedIsToldFromABrokenOne() throws Exception {
         ProcessCluster cluster = cluster();
-        Map<Integer, KillNode.State> states =
-                new HashMap<>(Map.of(1, KillNode.State.DOWN, 2, KillNode.State.RUNNING, 3, KillNode.State.DOWN));
+        Map<Integer, Target.State> states =
+                new HashMap<>(Map.of(1, Target.State.DOWN, 2, Target.State.RUNNING, 3, Target.State.DOWN));
         Map<String, String> ends = new HashMap<>(Map.of("kafka01", "137 false", "kafka03", "137 false"));
         var settings = new ExperimentCluster.Settings(null, Optional.empty(), home, null, null, home);
         ContainerCluster containers = new ContainerCluster(settings, cluster.common, cluster.words) {
             @Override
-            Map<Integer, KillNode.State> states() {
+            Map<Integer, Target.State> states() {
                 return states;
             }
 

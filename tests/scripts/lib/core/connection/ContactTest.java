@@ -34,7 +34,7 @@ class ContactTest {
     @BeforeEach
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-        clients = brokers.clients(Clients::new);
+        clients = brokers.clients();
     }
 
     @AfterEach

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
@@ -28,6 +27,8 @@ import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.killnode.Access;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** Tests the texts and the timing of scenario steps, without a cluster. */
 class ScenarioRunTest {
@@ -184,7 +185,7 @@ class ScenarioRunTest {
         private final ClusterRoles roles;
 
         Shape(Messages words, ClusterRoles roles) {
-            super(new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.empty(), null, null, null, null), null, words);
+            super(new Settings(RuntimeKind.EMBEDDED, Optional.empty(), null, null, null, null), null, words);
             this.roles = roles;
         }
 
@@ -202,7 +203,7 @@ class ScenarioRunTest {
         public void up(Consumer<String> report) {}
 
         @Override
-        public KillNode.Access access() {
+        public Access access() {
             throw new UnsupportedOperationException("This cluster has no nodes.");
         }
     }

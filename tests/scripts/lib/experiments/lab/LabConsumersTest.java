@@ -22,7 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.KillNode;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -34,6 +33,7 @@ import scripts.lib.experiments.engine.LabAlarm;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.ChildArchive;
 import support.TestCluster;
 
@@ -56,8 +56,8 @@ class LabConsumersTest {
         TestCluster.createTopic(TOPIC, "--partitions", "2", "--if-not-exists");
 
         Path dataDir = Path.of(TestCluster.DATA);
-        var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), dataDir, null, null, directory);
+        var settings =
+                new ExperimentCluster.Settings(RuntimeKind.EMBEDDED, Optional.empty(), dataDir, null, null, directory);
         cluster = new FoundCluster(settings, connection(), EN);
     }
 

@@ -16,7 +16,6 @@ import java.util.Set;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.KillNode;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -29,6 +28,7 @@ import scripts.lib.experiments.engine.LabAlarm;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.TestCluster;
 
 /** Tests what a lab says of nodes that survived, whose its folder is, and what ends it. */
@@ -56,7 +56,7 @@ class LabLeftoversTest {
 
     private ExperimentCluster.Settings settings() {
         return new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), home, null, null, Path.of("/run"));
+                RuntimeKind.EMBEDDED, Optional.empty(), home, null, null, Path.of("/run"));
     }
 
     private static final String ELECTED = " INFO [QuorumController id=2] Becoming the active controller at epoch ";

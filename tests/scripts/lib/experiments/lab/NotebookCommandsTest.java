@@ -15,7 +15,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
@@ -26,13 +25,14 @@ import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.RequestFault;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** A reader must be able to paste the notebook's commands into a shell. */
 class NotebookCommandsTest {
     @Test
     void aScenarioFileIsQuoted() {
         LabOptions options = new LabOptions();
-        options.runtime = KillNode.RuntimeKind.EMBEDDED;
+        options.runtime = RuntimeKind.EMBEDDED;
         options.records = 10;
         var noArguments = new CommandLine(CommandLine.Model.CommandSpec.create()).parseArgs();
 
@@ -51,7 +51,7 @@ class NotebookCommandsTest {
     @Test
     void brokerPropertiesAreQuotedAndMasked(@TempDir Path directory) throws Exception {
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
+                RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
         ProcessCluster cluster = new ProcessCluster(settings, Set.of(), new Cli.Common(), LabRun.messages("en"));
         cluster.brokerProperties.values.put("super.users", "User:a;User:b");
         cluster.brokerProperties.values.put("ssl.key.password", "opensesame");

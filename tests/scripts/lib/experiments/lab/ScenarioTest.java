@@ -29,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.KillNode;
 import scripts.Lab;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
@@ -38,6 +37,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.AvoidsDefaultPorts;
 import support.Repository;
 import support.TestCluster;
@@ -331,12 +331,12 @@ class ScenarioTest {
     void aScenarioThatCutsNodesOffNeedsLinks() {
         for (String text : List.of("disconnect 2", "cut 1-2", "slow 1-2 by 1s", "heal")) {
             LabScenario scenario = LabScenario.parse("f", List.of(text), EN, ClusterRoles.CLASSIC);
-            assertTrue(scenario.needsLinks(KillNode.RuntimeKind.EMBEDDED), text);
-            assertFalse(scenario.needsLinks(KillNode.RuntimeKind.DOCKER), text);
+            assertTrue(scenario.needsLinks(RuntimeKind.EMBEDDED), text);
+            assertFalse(scenario.needsLinks(RuntimeKind.DOCKER), text);
         }
         for (String text : List.of("kill 2", "slow 2 for 1s")) {
             LabScenario scenario = LabScenario.parse("f", List.of(text), EN, ClusterRoles.CLASSIC);
-            assertFalse(scenario.needsLinks(KillNode.RuntimeKind.EMBEDDED), text);
+            assertFalse(scenario.needsLinks(RuntimeKind.EMBEDDED), text);
         }
     }
 
@@ -352,7 +352,7 @@ class ScenarioTest {
                 "EMBEDDED|"
             },
             delimiter = '|')
-    void whatARuntimeCannotDoIsRefusedBeforehand(KillNode.RuntimeKind runtime, String refused) {
+    void whatARuntimeCannotDoIsRefusedBeforehand(RuntimeKind runtime, String refused) {
         List<String> found = new ArrayList<>();
         for (String name : LabScenario.BUILT_IN) {
             try {

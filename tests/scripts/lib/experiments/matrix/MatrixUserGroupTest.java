@@ -10,12 +10,12 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.PlantedBrokers;
 
 class MatrixUserGroupTest {
@@ -59,7 +59,7 @@ class MatrixUserGroupTest {
         MatrixChoice choice = new MatrixChoice();
         choice.own.consumerCommand = "cat";
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
+                RuntimeKind.EMBEDDED, Optional.empty(), directory, null, null, directory);
         MatrixCluster matrix = new MatrixCluster(common, null, directory, choice);
         matrix.cluster = new ProcessCluster(settings, Set.of(), common, LabJournal.messages("en"));
         return matrix;

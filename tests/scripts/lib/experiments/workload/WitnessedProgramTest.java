@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.steps.killnode.RuntimeKind;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -99,7 +99,7 @@ class WitnessedProgramTest {
         Cli.Common common =
                 Connection.of("lab", ExperimentCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EXTERNAL, Optional.empty(), directory, null, null, directory);
+                RuntimeKind.EXTERNAL, Optional.empty(), directory, null, null, directory);
         return new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
     }
 

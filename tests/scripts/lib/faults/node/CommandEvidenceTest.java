@@ -7,19 +7,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 class CommandEvidenceTest {
     private static Faults faultsOf(PlantedBrokers brokers, String killCommand) {
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EXTERNAL, Optional.empty(), Path.of("none"), killCommand, "true", Path.of("none"));
+                RuntimeKind.EXTERNAL, Optional.empty(), Path.of("none"), killCommand, "true", Path.of("none"));
         Cli.Common common = Connection.of(
                 "lab", TestCluster.quiet(), event -> {}, List.of("-b", brokers.address(), "--timeout=2s"));
         return new Faults(new FoundCluster(settings, common, LabRun.messages("en")), List.of());
@@ -31,7 +32,7 @@ class CommandEvidenceTest {
             CommandEvidence evidence = faultsOf(brokers, "true").evidence;
             long lastFetchMs = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
             brokers.lastFetchMs.put(3, lastFetchMs);
-            var controller = new KillNode.Target(3, "kafka03", "localhost", 1, "controller", KillNode.State.UNKNOWN);
+            var controller = new Target(3, "kafka03", "localhost", 1, "controller", Target.State.UNKNOWN);
             evidence.expectBack(List.of(controller));
 
             assertTrue(evidence.describeMissingRestarts().orElseThrow().contains("no response from kafka03"));

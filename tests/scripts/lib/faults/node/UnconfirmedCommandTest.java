@@ -11,12 +11,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import scripts.KillNode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.killnode.Target;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -29,7 +31,7 @@ class UnconfirmedCommandTest {
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EXTERNAL, Optional.empty(), Path.of("none"), "true", "true", Path.of("none"));
+                RuntimeKind.EXTERNAL, Optional.empty(), Path.of("none"), "true", "true", Path.of("none"));
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
         evidence = new CommandEvidence(new FoundCluster(settings, common, LabRun.messages("en")));
     }
@@ -39,14 +41,14 @@ class UnconfirmedCommandTest {
         brokers.close();
     }
 
-    private KillNode.Target node(int id) {
-        return new KillNode.Target(id, "kafka0" + id, "localhost", brokers.port(), "broker", KillNode.State.UNKNOWN);
+    private Target node(int id) {
+        return new Target(id, "kafka0" + id, "localhost", brokers.port(), "broker", Target.State.UNKNOWN);
     }
 
     @Test
     void oneUnconfirmedKillMakesTheRunIncomplete() {
         var kills = List.of(
-                new KillNode.Done(node(1), Instant.EPOCH, true), new KillNode.Done(node(2), Instant.EPOCH, false));
+                new Injector.Done(node(1), Instant.EPOCH, true), new Injector.Done(node(2), Instant.EPOCH, false));
 
         assertEquals(Cli.INCOMPLETE, assertThrows(Cli.Exit.class, () -> evidence.requireEffect(kills)).code);
         assertEquals(Optional.of("kafka02"), evidence.unaffectedNodes());
@@ -55,7 +57,7 @@ class UnconfirmedCommandTest {
     @Test
     void aNodeThatWasKilledAgainIsNotExpectedBack() throws Exception {
         evidence.expectBack(List.of(node(9)));
-        evidence.requireEffect(List.of(new KillNode.Done(node(9), Instant.EPOCH, true)));
+        evidence.requireEffect(List.of(new Injector.Done(node(9), Instant.EPOCH, true)));
 
         assertEquals(Optional.empty(), evidence.describeMissingRestarts());
     }

@@ -24,14 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.steps.killnode.RuntimeKind;
 
 /** Tests how a mystery's fault is chosen, and how the student's answers are graded. */
 class MysteryTest {
     private static final Messages ENGLISH = Messages.of("en", "mystery-messages");
-    private static final KillNode.RuntimeKind EMBEDDED = KillNode.RuntimeKind.EMBEDDED;
+    private static final RuntimeKind EMBEDDED = RuntimeKind.EMBEDDED;
     private static final Instant FAULT_TIME = Instant.parse("2026-12-21T23:59:57.300Z");
 
     @Test
@@ -58,7 +58,7 @@ class MysteryTest {
         assertEquals(Set.of(MysteryFault.ONE_WAY, MysteryFault.SLOW_LINK), faultsByLevel.get(2));
 
         for (int level : new int[] {0, 3, 4}) {
-            assertThrows(Cli.Exit.class, () -> MysteryFault.draw(7, "", KillNode.RuntimeKind.DOCKER, level));
+            assertThrows(Cli.Exit.class, () -> MysteryFault.draw(7, "", RuntimeKind.DOCKER, level));
         }
     }
 
@@ -95,9 +95,9 @@ class MysteryTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = KillNode.RuntimeKind.class,
+            value = RuntimeKind.class,
             names = {"DOCKER", "EXTERNAL"})
-    void drawsNoLinkFaultsForDockerOrExternalClusters(KillNode.RuntimeKind runtime) {
+    void drawsNoLinkFaultsForDockerOrExternalClusters(RuntimeKind runtime) {
         for (long seed = 0; seed < 100; seed++) {
             List<String> scenario = MysteryFault.draw(seed, "", runtime, null).scenario("Hidden");
             assertTrue(scenario.stream().noneMatch(line -> line.matches("(cut|slow) .*")), scenario.toString());

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,40 +14,38 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import scripts.KillNode.Fault;
-import scripts.KillNode.Mode;
-import scripts.KillNode.Target;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 
 /** Tests the engine of kill-node. Node 2 is the active controller, and the runtime can't change node 3. */
 class FaultInjectorTest {
-    private static final KillNode.Listener SILENT = new KillNode.Listener() {};
+    private static final Injector.Listener SILENT = new Injector.Listener() {};
 
     private final List<String> actions = new CopyOnWriteArrayList<>();
     private final List<Target> deadNodes = new CopyOnWriteArrayList<>();
     private PlantedBrokers brokers;
-    private KillNode.Injector injector;
+    private Injector injector;
 
-    private final class RecordingRuntime implements KillNode.NodeRuntime {
+    private final class RecordingRuntime implements NodeRuntime {
         @Override
-        public KillNode.RuntimeKind kind() {
-            return KillNode.RuntimeKind.EMBEDDED;
+        public RuntimeKind kind() {
+            return RuntimeKind.EMBEDDED;
         }
 
         @Override
         public List<Target> nodes() {
             var running = Stream.of(1, 2, 3)
                     .map(id ->
-                            new Target(id, "kafka0" + id, "localhost", 1, "broker,controller", KillNode.State.RUNNING));
+                            new Target(id, "kafka0" + id, "localhost", 1, "broker,controller", Target.State.RUNNING));
             return Stream.concat(running, deadNodes.stream()).toList();
         }
 
         @Override
-        public void require(Mode mode) {}
+        public void require(FaultRequest.Mode mode) {}
 
         @Override
-        public Instant fault(Target node, Mode mode) throws IOException {
+        public Instant fault(Target node, FaultRequest.Mode mode) throws IOException {
             return act(mode.toString(), node);
         }
 
@@ -68,7 +66,7 @@ class FaultInjectorTest {
     @BeforeEach
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-        injector = new KillNode.Injector(new RecordingRuntime(), brokers.clients(KillNode.Clients::new));
+        injector = new Injector(new RecordingRuntime(), brokers.clients());
     }
 
     @AfterEach
@@ -78,25 +76,25 @@ class FaultInjectorTest {
 
     @Test
     void announcesThePlanBeforeItPausesTheController() throws Exception {
-        var listener = new KillNode.Listener() {
+        var listener = new Injector.Listener() {
             @Override
-            public void beforeFault(KillNode.Plan plan) {
+            public void beforeFault(Plan plan) {
                 plan.effects().forEach(effect -> actions.add(effect.key()));
             }
         };
 
-        injector.inject(new Fault(List.of("controller"), Mode.PAUSE, false), listener);
+        injector.inject(new FaultRequest(List.of("controller"), FaultRequest.Mode.PAUSE, false), listener);
 
         assertEquals(List.of("holds", "partitions", "pause 2"), actions);
     }
 
     @Test
     void losesTheQuorumOnlyIfForced() throws Exception {
-        var unforced = new Fault(List.of("1", "2"), Mode.KILL, false);
-        assertEquals(Cli.REFUSED, assertThrows(KillNode.Exit.class, () -> injector.inject(unforced, SILENT)).code);
+        var unforced = new FaultRequest(List.of("1", "2"), FaultRequest.Mode.KILL, false);
+        assertEquals(Cli.REFUSED, assertThrows(Exit.class, () -> injector.inject(unforced, SILENT)).code);
         assertEquals(List.of(), actions);
 
-        injector.inject(new Fault(List.of("1", "2"), Mode.KILL, true), SILENT);
+        injector.inject(new FaultRequest(List.of("1", "2"), FaultRequest.Mode.KILL, true), SILENT);
         assertEquals(List.of("kill 1", "kill 2"), actions);
     }
 
@@ -105,13 +103,11 @@ class FaultInjectorTest {
         try (PlantedBrokers other = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             brokers.clusterId = "own";
             other.clusterId = "other";
-            deadNodes.add(new Target(4, "kafka04", "localhost", other.port(), "broker", KillNode.State.DOWN));
+            deadNodes.add(new Target(4, "kafka04", "localhost", other.port(), "broker", Target.State.DOWN));
             var both = Map.of("bootstrap.servers", other.address() + "," + brokers.address());
-            injector = new KillNode.Injector(
-                    new RecordingRuntime(),
-                    brokers.clients(KillNode.Clients::new).with(both));
+            injector = new Injector(new RecordingRuntime(), brokers.clients().with(both));
 
-            injector.inject(new Fault(List.of("controller"), Mode.KILL, false), SILENT);
+            injector.inject(new FaultRequest(List.of("controller"), FaultRequest.Mode.KILL, false), SILENT);
 
             assertEquals(List.of("kill 2"), actions);
         }
@@ -119,10 +115,12 @@ class FaultInjectorTest {
 
     @Test
     void restoresTheOtherNodesIfOneFails() {
-        assertThrows(IOException.class, () -> injector.inject(new Fault(List.of("all"), Mode.KILL, true), SILENT));
+        assertThrows(
+                IOException.class,
+                () -> injector.inject(new FaultRequest(List.of("all"), FaultRequest.Mode.KILL, true), SILENT));
         actions.clear();
 
-        var failure = assertThrows(KillNode.Exit.class, () -> injector.restore(injector.affected(), SILENT));
+        var failure = assertThrows(Exit.class, () -> injector.restore(injector.affected(), SILENT));
 
         assertTrue(failure.getMessage().startsWith("kafka03 couldn't be restored."), failure.getMessage());
         assertEquals(Set.of("restore 1", "restore 2"), Set.copyOf(actions));
@@ -130,7 +128,7 @@ class FaultInjectorTest {
 
     @Test
     void explainsHowToTakeTheNodeFromAnotherCommand() {
-        var failure = assertThrows(KillNode.Exit.class, () -> injector.resolve(List.of()));
+        var failure = assertThrows(Exit.class, () -> injector.resolve(List.of()));
 
         assertEquals(Cli.USAGE, failure.code);
         assertTrue(failure.getMessage().matches(".*\\$\\(.* - .*"), failure.getMessage());

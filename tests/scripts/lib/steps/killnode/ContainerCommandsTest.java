@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.KillNode;
+import scripts.Nodes;
 import scripts.lib.core.cli.Cli;
 import support.PlantedBrokers;
 import support.PlantedEngine;
@@ -78,7 +80,7 @@ class ContainerCommandsTest {
     void theWaitForAStopCoversTheGracePeriod(String stopTimeout, Duration shortestWait) throws Exception {
         ObjectNode node = change(addNode(Owner.USER), "{'Config': {'StopTimeout': " + stopTimeout + "}}");
 
-        Duration wait = KillNode.Container.gracePeriodOf(node);
+        Duration wait = Container.gracePeriodOf(node);
 
         assertTrue(wait.compareTo(shortestWait) >= 0, wait.toString());
         killNode("3", "--mode=stop").exits(0);

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,10 +11,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.KillNode.ClusterState;
-import scripts.KillNode.PortState;
-import scripts.KillNode.QuorumSample;
-import scripts.KillNode.QuorumStatus;
+import scripts.lib.core.kafka.ClusterState;
+import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.kafka.QuorumStatus;
 
 /** Tests which differences between two states of a cluster show that a kill has affected node 3. */
 class KillEffectTest {
@@ -55,7 +55,7 @@ class KillEffectTest {
         ClusterState before = state(QuorumStatus.DENIED, "", 1, earlierPort, new Node(TARGET, "", 0, null, wasFenced));
         ClusterState now = state(QuorumStatus.DENIED, "", 1, port, new Node(TARGET, "", 0, null, isFenced));
 
-        assertEquals(expected, KillNode.EffectWatch.showsEffectOn(TARGET, before, now));
+        assertEquals(expected, EffectWatch.showsEffectOn(TARGET, before, now));
     }
 
     @ParameterizedTest
@@ -70,7 +70,7 @@ class KillEffectTest {
         ClusterState before = state(QuorumStatus.ACTIVE, earlierVoters, 1, PortState.NO_ROUTE);
         ClusterState now = state(QuorumStatus.ACTIVE, voters, epoch, PortState.NO_ROUTE);
 
-        assertEquals(expected, KillNode.EffectWatch.showsEffectOn(TARGET, before, now));
+        assertEquals(expected, EffectWatch.showsEffectOn(TARGET, before, now));
     }
 
     @ParameterizedTest
@@ -85,6 +85,6 @@ class KillEffectTest {
             String voters, PortState port, QuorumStatus status, boolean expected) {
         ClusterState before = state(QuorumStatus.ACTIVE, voters, 1, port);
 
-        assertEquals(expected, KillNode.EffectWatch.showsEffectOn(TARGET, before, state(status, voters, 1, port)));
+        assertEquals(expected, EffectWatch.showsEffectOn(TARGET, before, state(status, voters, 1, port)));
     }
 }

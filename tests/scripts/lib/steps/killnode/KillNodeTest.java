@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
@@ -18,11 +18,19 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import scripts.KillNode;
+import scripts.ReachTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
+import scripts.lib.core.cli.Runner;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 import support.Terminal;
 import support.TestCluster;
@@ -40,9 +48,9 @@ class KillNodeTest {
     // ---- Values in a command ----
 
     private static String filled(int id, String host, int port) {
-        return KillNode.External.filled(
+        return External.filled(
                 "ssh {host} stop {id} {name} {mode}",
-                new KillNode.Target(id, "kafka01", host, port, "broker", KillNode.State.UNKNOWN),
+                new Target(id, "kafka01", host, port, "broker", Target.State.UNKNOWN),
                 "kill");
     }
 
@@ -73,11 +81,11 @@ class KillNodeTest {
                 "..",
                 "",
                 "a".repeat(300))) {
-            KillNode.Exit refused = assertThrows(KillNode.Exit.class, () -> filled(1, host, 9092), host);
+            Exit refused = assertThrows(Exit.class, () -> filled(1, host, 9092), host);
             assertEquals(12, refused.code, host);
             assertEquals(1, refused.getMessage().lines().count(), refused.getMessage());
         }
-        assertEquals(12, assertThrows(KillNode.Exit.class, () -> filled(-9, "broker", 9092)).code);
+        assertEquals(12, assertThrows(Exit.class, () -> filled(-9, "broker", 9092)).code);
     }
 
     @Test
@@ -95,10 +103,9 @@ class KillNodeTest {
 
     @Test
     void aControllerWithoutAnAddressNeedsACommandWithoutIt() {
-        KillNode.Target unknown = new KillNode.Target(3000, "kafka3000", "", -1, "controller", KillNode.State.UNKNOWN);
-        assertEquals("stop 3000", KillNode.External.filled("stop {id}", unknown, "kill"));
-        KillNode.Exit refused =
-                assertThrows(KillNode.Exit.class, () -> KillNode.External.filled("ssh {host}", unknown, "kill"));
+        Target unknown = new Target(3000, "kafka3000", "", -1, "controller", Target.State.UNKNOWN);
+        assertEquals("stop 3000", External.filled("stop {id}", unknown, "kill"));
+        Exit refused = assertThrows(Exit.class, () -> External.filled("ssh {host}", unknown, "kill"));
         assertTrue(refused.getMessage().contains("Use a command without {host}"), refused.getMessage());
     }
 
@@ -106,11 +113,10 @@ class KillNodeTest {
 
     @Test
     void aNodeIsKnownByEachOfItsNames() throws Exception {
-        KillNode.Target second = new KillNode.Target(2, "kafka02", "localhost", 1, "broker", KillNode.State.RUNNING);
-        List<KillNode.Target> known =
-                List.of(new KillNode.Target(1, "kafka01", "", 1, "", KillNode.State.RUNNING), second);
+        Target second = new Target(2, "kafka02", "localhost", 1, "broker", Target.State.RUNNING);
+        List<Target> known = List.of(new Target(1, "kafka01", "", 1, "", Target.State.RUNNING), second);
         for (String typed : List.of("2", "kafka02", "KAFKA02", "kafka2", "node2", "Node2")) {
-            assertEquals(List.of(second), new KillNode.Selector(null, known).select(List.of(typed)), typed);
+            assertEquals(List.of(second), new Selector(null, known).select(List.of(typed)), typed);
         }
     }
 
@@ -118,10 +124,10 @@ class KillNodeTest {
 
     @Test
     void aCommandThatPrintsMuchEndsAndIsQuotedInPart() throws Exception {
-        KillNode.External.run("head -c 10000000 /dev/zero | tr '\\0' x", HANG_LIMIT);
-        KillNode.Exit failed = assertThrows(
-                KillNode.Exit.class,
-                () -> KillNode.External.run("echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", HANG_LIMIT));
+        External.run("head -c 10000000 /dev/zero | tr '\\0' x", HANG_LIMIT);
+        Exit failed = assertThrows(
+                Exit.class,
+                () -> External.run("echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", HANG_LIMIT));
         assertEquals(1, failed.code);
         String said = failed.getMessage();
         assertTrue(said.contains("exited with code 7: ") && said.endsWith(" / 200000 / \u001b[31mlast"), said);
@@ -130,7 +136,7 @@ class KillNodeTest {
 
     @Test
     void theErrorOfACommandWithoutOutputIsACompleteSentence() {
-        KillNode.Exit failed = assertThrows(KillNode.Exit.class, () -> KillNode.External.run("exit 7", HANG_LIMIT));
+        Exit failed = assertThrows(Exit.class, () -> External.run("exit 7", HANG_LIMIT));
 
         assertEquals("'exit 7' exited with code 7.", failed.getMessage());
     }
@@ -145,9 +151,8 @@ class KillNodeTest {
                         + " perl -MPOSIX -e 'setsid() > 0 or die $!; exec @ARGV'"
                         + " sh -c 'echo $$ >> PIDS; exec sleep 303' & wait")
                 .replace("PIDS", pids.toString());
-        KillNode.Exit missed = assertTimeout(
-                HANG_LIMIT,
-                () -> assertThrows(KillNode.Exit.class, () -> KillNode.External.run(line, EXPIRING_TIMEOUT)));
+        Exit missed =
+                assertTimeout(HANG_LIMIT, () -> assertThrows(Exit.class, () -> External.run(line, EXPIRING_TIMEOUT)));
         assertEquals(15, missed.code);
         List<Long> started =
                 Files.readAllLines(pids).stream().map(Long::valueOf).toList();
@@ -158,7 +163,7 @@ class KillNodeTest {
     @Test
     void whatACommandLeavesRunningIsLeft() throws Exception {
         Path pid = temp.resolve("pid");
-        assertTimeout(HANG_LIMIT, () -> KillNode.External.run("sleep 304 & echo $! > " + pid, TestCluster.PATIENCE));
+        assertTimeout(HANG_LIMIT, () -> External.run("sleep 304 & echo $! > " + pid, TestCluster.PATIENCE));
         ProcessHandle left =
                 ProcessHandle.of(Long.parseLong(Files.readString(pid).trim())).orElseThrow();
         assertTrue(left.isAlive());
@@ -187,19 +192,17 @@ class KillNodeTest {
         return new TopicDescription(name, false, partitions);
     }
 
-    private static String partitions(KillNode.ImpactModel quorum, Set<Integer> dead, int... killed) {
+    private static String partitions(ImpactModel quorum, Set<Integer> dead, int... killed) {
         List<TopicDescription> topics = List.of(
                 topic("a", new int[] {1, 1, 2, 3}, new int[] {2, 2, 3, 1}, new int[] {3, 3, 1, 2}),
                 topic("b", new int[] {1, 1}, new int[] {0, 3}));
-        KillNode.ImpactModel before = quorum.without(dead);
-        KillNode.ImpactModel after =
-                before.without(Arrays.stream(killed).boxed().toList());
+        ImpactModel before = quorum.without(dead);
+        ImpactModel after = before.without(Arrays.stream(killed).boxed().toList());
         Map<String, Integer> minIsrs = Map.of("a", 2, "b", 1);
         var partitions = topics.stream()
-                .flatMap(topic ->
-                        topic.partitions().stream().map(info -> KillNode.PartitionReplicas.of(topic.name(), info)))
-                .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), KillNode.MinIsrCap.CAPPED));
-        KillNode.Effect effect = new KillNode.Topics(partitions.toList(), List.of(), Set.of())
+                .flatMap(topic -> topic.partitions().stream().map(info -> PartitionReplicas.of(topic.name(), info)))
+                .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), MinIsrCap.CAPPED));
+        Effect effect = new TopicForecast(partitions.toList(), List.of(), Set.of())
                 .effects(before, after)
                 .get(0);
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");
@@ -208,24 +211,19 @@ class KillNodeTest {
         return counts;
     }
 
-    private static KillNode.ImpactModel quorum(int leader, List<Integer> alive, int... voters) {
-        return new KillNode.ImpactModel(
-                Arrays.stream(voters).boxed().toList(),
-                alive,
-                leader,
-                Set.of(),
-                Set.of(),
-                KillNode.ImpactModel.LinkFaults.NONE);
+    private static ImpactModel quorum(int leader, List<Integer> alive, int... voters) {
+        return new ImpactModel(
+                Arrays.stream(voters).boxed().toList(), alive, leader, Set.of(), Set.of(), ImpactModel.LinkFaults.NONE);
     }
 
-    private static KillNode.ImpactModel combined(int leader) {
+    private static ImpactModel combined(int leader) {
         return quorum(leader, List.of(1, 2, 3), 1, 2, 3);
     }
 
     @Test
     void withAQuorumLeftAnotherReplicaInSyncLeads() {
         assertEquals("Of 5 partitions, 0 fall under min ISR and 1 goes offline.", partitions(combined(2), Set.of(), 1));
-        KillNode.ImpactModel dedicated = quorum(3000, List.of(3000), 3000);
+        ImpactModel dedicated = quorum(3000, List.of(3000), 3000);
         assertEquals("Of 5 partitions, 3 fall under min ISR and 0 go offline.", partitions(dedicated, Set.of(3), 2));
     }
 
@@ -237,21 +235,20 @@ class KillNodeTest {
         // The quorum is lost already, and node 3 is down with what it led: killing node 1 takes two more.
         assertEquals(
                 counts + ", according to the last known metadata.",
-                partitions(combined(KillNode.ImpactModel.NONE), Set.of(3), 1));
+                partitions(combined(ImpactModel.NONE), Set.of(3), 1));
     }
 
-    private static void quorum(KillNode.ImpactModel quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
-        KillNode.Effect effect = KillNode.Predictor.quorumEffect(quorum.without(dead));
+    private static void quorum(ImpactModel quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
+        Effect effect = Predictor.quorumEffect(quorum.without(dead));
         assertEquals(sentence, effect.sentence());
         assertEquals(isHarmful, effect.isHarmful());
     }
 
     @Test
     void whatIsUnknownIsSaidToBe() {
-        KillNode.ImpactModel lost = quorum(KillNode.ImpactModel.NONE, List.of());
+        ImpactModel lost = quorum(ImpactModel.NONE, List.of());
         quorum(lost, Set.of(101), "The active controller and the voters are unknown.", true);
-        KillNode.ImpactModel configured =
-                quorum(KillNode.ImpactModel.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
+        ImpactModel configured = quorum(ImpactModel.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
         quorum(
                 configured,
                 Set.of(3000, 3001),
@@ -264,7 +261,7 @@ class KillNodeTest {
         quorum(combined(1), Set.of(3), "With this fault, 2 of 3 voters remain, so the quorum holds.", false);
         quorum(combined(1), Set.of(2, 3), "With this fault, 1 of 3 voters remains, so the quorum is lost.", true);
         quorum(combined(3), Set.of(3), "With this fault, 2 of 3 voters remain, so the quorum holds.", false);
-        KillNode.ImpactModel oneSilent = quorum(1, List.of(1, 3), 1, 2, 3);
+        ImpactModel oneSilent = quorum(1, List.of(1, 3), 1, 2, 3);
         quorum(oneSilent, Set.of(3), "With this fault, 1 of 3 voters remains, so the quorum is lost.", true);
     }
 
@@ -275,9 +272,9 @@ class KillNodeTest {
                 "slow 1 2 5000", "2 of 3 voters remain, but slow links may cost the quorum.");
 
         endingsByRule.forEach((rule, ending) -> {
-            var links = KillNode.ImpactModel.LinkFaults.parse(List.of(rule));
-            KillNode.Effect effect = KillNode.Predictor.quorumEffect(
-                    new KillNode.ImpactModel(List.of(1, 2, 3), List.of(1, 2, 3), 3, Set.of(), Set.of(), links)
+            var links = ImpactModel.LinkFaults.parse(List.of(rule));
+            Effect effect = Predictor.quorumEffect(
+                    new ImpactModel(List.of(1, 2, 3), List.of(1, 2, 3), 3, Set.of(), Set.of(), links)
                             .without(Set.of(3)));
 
             assertTrue(effect.isHarmful() && effect.sentence().endsWith(ending), effect.sentence());
@@ -289,18 +286,18 @@ class KillNodeTest {
         String voters = "3000@controller-1:9093,3001@[::1]:9093, 3002@10.0.0.3:9093";
         assertEquals(
                 List.of("3000 controller-1 9093", "3001 ::1 9093", "3002 10.0.0.3 9093"),
-                KillNode.ClusterNodes.parseVoters(voters).stream()
+                ClusterNodes.parseVoters(voters).stream()
                         .map(voter -> voter.id() + " " + voter.host() + " " + voter.port())
                         .toList());
-        assertEquals(List.of(), KillNode.ClusterNodes.parseVoters(""));
-        assertEquals(List.of(), KillNode.ClusterNodes.parseVoters(null));
+        assertEquals(List.of(), ClusterNodes.parseVoters(""));
+        assertEquals(List.of(), ClusterNodes.parseVoters(null));
     }
 
     // ---- Ctrl-C ----
 
     @Test
     void theCommandThatUndoesItReachesTheSameNodes() {
-        KillNode script = new KillNode();
+        KillNodeCommand script = new KillNodeCommand();
         script.runner()
                 .commandLine
                 .parseArgs(
@@ -315,7 +312,8 @@ class KillNodeTest {
                         "false",
                         "--start-command",
                         "ssh {host} 'sudo start'");
-        String command = script.undoCommand(List.of(3, 2));
+        String command =
+                new FaultReport(script.output, new External(null, null, null), null).undoCommand(List.of(3, 2));
         assertTrue(command.startsWith("./jbang start-node 3 2 "), command);
         assertTrue(
                 command.contains(" --bootstrap-server b:1")
@@ -347,14 +345,14 @@ class KillNodeTest {
     }
 
     /** Runs in place of kill-node's work, and ignores interrupts. */
-    static class StubbornKillNode extends KillNode {
+    static class StubbornKillNode extends KillNodeCommand {
         @Override
         public Integer call() {
             return new Stubborn().call();
         }
 
         public static void main(String... args) {
-            KillNode.Runner runner = new StubbornKillNode().runner();
+            Runner runner = new StubbornKillNode().runner();
             runner.limitCleanupTo(() -> Duration.ofMillis(300));
             runner.run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), args);
         }

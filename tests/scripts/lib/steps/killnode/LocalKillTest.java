@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,14 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.KillNode.Mode;
-import scripts.KillNode.State;
-import scripts.KillNode.Target;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeFileTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Await;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.TestCluster;
 
 /** Tests that a local fault is reported only after it took effect. The node is a shell that ignores SIGTERM. */
@@ -47,8 +45,8 @@ class LocalKillTest {
     private Path file;
     private Process process;
     private Target node;
-    private KillNode.Embedded runtime;
-    private KillNode.Embedded impatientRuntime;
+    private Embedded runtime;
+    private Embedded impatientRuntime;
 
     @BeforeEach
     void startNode() throws Exception {
@@ -64,8 +62,8 @@ class LocalKillTest {
                 Map.of("id", 1, "name", "kafka01", "port", 0, "pid", process.pid(), "command", COMMAND, "log", log));
         Files.createFile(Files.createDirectory(directory.resolve("links")).resolve("rules"));
 
-        runtime = new KillNode.Embedded(directory, TestCluster.PATIENCE);
-        impatientRuntime = new KillNode.Embedded(directory, Duration.ZERO);
+        runtime = new Embedded(directory, TestCluster.PATIENCE);
+        impatientRuntime = new Embedded(directory, Duration.ZERO);
         node = runtime.nodes().get(0);
     }
 
@@ -74,7 +72,7 @@ class LocalKillTest {
         process.destroyForcibly();
     }
 
-    private State state() throws IOException {
+    private Target.State state() throws IOException {
         return runtime.nodes().get(0).state();
     }
 
@@ -84,8 +82,8 @@ class LocalKillTest {
         assertEquals(128 + 9, process.waitFor());
     }
 
-    private void assertTimesOut(Mode mode) {
-        assertEquals(Cli.MISSED, assertThrows(KillNode.Exit.class, () -> impatientRuntime.fault(node, mode)).code);
+    private void assertTimesOut(FaultRequest.Mode mode) {
+        assertEquals(Cli.MISSED, assertThrows(Exit.class, () -> impatientRuntime.fault(node, mode)).code);
     }
 
     @Test
@@ -93,23 +91,23 @@ class LocalKillTest {
         Instant before = Instant.now();
         runtime.requireAlive(node);
 
-        assertFalse(runtime.fault(node, Mode.KILL).isBefore(before));
+        assertFalse(runtime.fault(node, FaultRequest.Mode.KILL).isBefore(before));
 
-        assertThrows(KillNode.Exit.class, () -> runtime.requireAlive(node));
+        assertThrows(Exit.class, () -> runtime.requireAlive(node));
         assertKilled();
     }
 
     @Test
     void aStopCountsOnlyIfTheProcessExits() throws Exception {
-        assertTimesOut(Mode.STOP);
-        assertEquals(State.STOPPING, state());
+        assertTimesOut(FaultRequest.Mode.STOP);
+        assertEquals(Target.State.STOPPING, state());
 
         assertNotNull(runtime.restore(node));
-        assertEquals(State.RUNNING, state());
+        assertEquals(Target.State.RUNNING, state());
         assertKilled();
 
-        runtime.fault(node, Mode.STOP);
-        assertEquals(State.DOWN, state());
+        runtime.fault(node, FaultRequest.Mode.STOP);
+        assertEquals(Target.State.DOWN, state());
     }
 
     @Test
@@ -117,9 +115,9 @@ class LocalKillTest {
         Path status = Path.of("/proc/" + process.pid() + "/status");
         Assumptions.assumeTrue(Files.exists(status), "This system has no /proc.");
 
-        runtime.fault(node, Mode.PAUSE);
+        runtime.fault(node, FaultRequest.Mode.PAUSE);
         TestCluster.await("the pause", () -> Files.readString(status).contains("(stopped)"));
-        assertEquals(State.PAUSED, state());
+        assertEquals(Target.State.PAUSED, state());
 
         runtime.restore(node);
         assertFalse(Files.readString(status).contains("(stopped)"));
@@ -131,12 +129,13 @@ class LocalKillTest {
         fields.put("startTicks", -1);
         NodeFileTest.writeNode(file, fields);
 
-        assertEquals(State.DOWN, state());
+        assertEquals(Target.State.DOWN, state());
     }
 
     @ParameterizedTest
     @CsvSource({"DISCONNECT, off 1, DISCONNECTED", "ISOLATE, alone 1, ISOLATED"})
-    void aNetworkFaultCountsOnlyIfTheProxyHasAppliedIt(Mode mode, String rule, State expected) throws Exception {
+    void aNetworkFaultCountsOnlyIfTheProxyHasAppliedIt(FaultRequest.Mode mode, String rule, Target.State expected)
+            throws Exception {
         runtime.require(mode);
         assertTimesOut(mode);
 
@@ -144,15 +143,15 @@ class LocalKillTest {
         impatientRuntime.fault(node, mode);
         assertEquals(expected, state());
         assertTrue(runtime.linkFaults().isPresent());
-        assertThrows(KillNode.Exit.class, () -> impatientRuntime.restore(node));
+        assertThrows(Exit.class, () -> impatientRuntime.restore(node));
     }
 
     @ParameterizedTest
     @CsvSource({"DISCONNECT, --mode disconnect needs Docker", "ISOLATE, --mode isolate needs a local cluster"})
-    void aNetworkFaultIsRejectedWithoutAProxy(Mode mode, String message) throws Exception {
+    void aNetworkFaultIsRejectedWithoutAProxy(FaultRequest.Mode mode, String message) throws Exception {
         Files.delete(directory.resolve("links/rules"));
 
-        assertTrue(assertThrows(KillNode.Exit.class, () -> runtime.require(mode))
+        assertTrue(assertThrows(Exit.class, () -> runtime.require(mode))
                 .getMessage()
                 .startsWith(message));
     }
@@ -165,7 +164,7 @@ class LocalKillTest {
             return Files.copy(rules, rules.resolveSibling("applied"));
         }));
 
-        runtime.fault(node, Mode.ISOLATE);
+        runtime.fault(node, FaultRequest.Mode.ISOLATE);
 
         assertEquals(List.of("alone 1"), Files.readAllLines(rules.resolveSibling("applied")));
     }
@@ -188,10 +187,10 @@ class LocalKillTest {
                 "bootId",
                 Files.readString(bootId).strip()));
         NodeFileTest.writeNode(file, fields);
-        assertEquals(State.RUNNING, state());
+        assertEquals(Target.State.RUNNING, state());
 
-        runtime.fault(node, Mode.KILL);
-        assertEquals(State.DOWN, state());
+        runtime.fault(node, FaultRequest.Mode.KILL);
+        assertEquals(Target.State.DOWN, state());
     }
 
     @Test
@@ -200,24 +199,24 @@ class LocalKillTest {
                 new RandomAccessFile(directory.resolve("lock").toFile(), "rw")) {
             lock.getChannel().lock();
 
-            assertTimesOut(Mode.KILL);
-            assertEquals(State.RUNNING, state());
+            assertTimesOut(FaultRequest.Mode.KILL);
+            assertEquals(Target.State.RUNNING, state());
         }
     }
 
     @Test
     void noRestartIsReportedIfTheNodeCannotUseItsData() throws Exception {
-        runtime.fault(node, Mode.KILL);
+        runtime.fault(node, FaultRequest.Mode.KILL);
         Files.createFile(Files.createDirectory(file.resolveSibling("power-cut")).resolve(LocalNode.HALF_MADE));
 
-        assertEquals(Cli.REFUSED, assertThrows(KillNode.Exit.class, () -> runtime.restore(node)).code);
-        assertEquals(State.DOWN, state());
+        assertEquals(Cli.REFUSED, assertThrows(Exit.class, () -> runtime.restore(node)).code);
+        assertEquals(Target.State.DOWN, state());
     }
 
     /** The other program's responses would otherwise look like the node's return. */
     @Test
     void noRestartIsReportedIfAnotherProgramHasTheNodesPort() throws Exception {
-        runtime.fault(node, Mode.KILL);
+        runtime.fault(node, FaultRequest.Mode.KILL);
         Files.delete(directory.resolve("links/rules"));
 
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -225,18 +224,18 @@ class LocalKillTest {
             fields.put("port", other.getLocalPort());
             NodeFileTest.writeNode(file, fields);
 
-            assertEquals(Cli.FAILED, assertThrows(KillNode.Exit.class, () -> runtime.restore(node)).code);
-            assertEquals(State.DOWN, state());
+            assertEquals(Cli.FAILED, assertThrows(Exit.class, () -> runtime.restore(node)).code);
+            assertEquals(Target.State.DOWN, state());
         }
     }
 
     @Test
     void aRestartEndsAPowerCut() throws Exception {
-        runtime.fault(node, Mode.KILL);
+        runtime.fault(node, FaultRequest.Mode.KILL);
         Path powerCut = Files.createDirectory(file.resolveSibling("power-cut"));
 
         runtime.restore(node);
-        runtime.fault(node, Mode.KILL);
+        runtime.fault(node, FaultRequest.Mode.KILL);
 
         assertFalse(Files.exists(powerCut));
     }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.model.FaultTask;
@@ -106,10 +107,10 @@ class KillEvidenceTest {
         }));
 
         String command = "touch " + started + "; until [ -e " + done + " ]; do sleep 0.05; done";
-        var access = new KillNode.Access(KillNode.RuntimeKind.EXTERNAL, directory, command, null);
-        var fault = new KillNode.Fault(List.of("" + node), KillNode.Mode.KILL, true, timeout);
-        return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, () -> brokers.clients(KillNode.Clients::new))
-                .inject(fault, new KillNode.Listener() {})
+        var access = new Access(RuntimeKind.EXTERNAL, directory, command, null);
+        var fault = new FaultRequest(List.of("" + node), FaultRequest.Mode.KILL, true, timeout);
+        return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, () -> brokers.clients())
+                .inject(fault, new Injector.Listener() {})
                 .done()
                 .get(0)
                 .isConfirmed();

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -20,11 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import scripts.KillNode.Clients;
-import scripts.KillNode.Exit;
-import scripts.KillNode.State;
-import scripts.KillNode.Target;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
 
@@ -49,11 +47,11 @@ class NodeChoiceTest {
             brokers.close();
         }
         brokers = new PlantedBrokers(kind, 0);
-        clients = brokers.clients(Clients::new);
-        setStates(State.RUNNING, State.RUNNING, State.RUNNING);
+        clients = brokers.clients();
+        setStates(Target.State.RUNNING, Target.State.RUNNING, Target.State.RUNNING);
     }
 
-    private void setStates(State... states) {
+    private void setStates(Target.State... states) {
         known.clear();
         for (int id = 1; id <= states.length; id++) {
             known.add(new Target(id, "kafka0" + id, "localhost", brokers.port(), "broker,controller", states[id - 1]));
@@ -65,7 +63,7 @@ class NodeChoiceTest {
     }
 
     private List<Integer> choose(String... words) throws Exception {
-        List<Target> chosen = new KillNode.Selector(clients, known).select(List.of(words));
+        List<Target> chosen = new Selector(clients, known).select(List.of(words));
         return chosen.stream().map(Target::id).toList();
     }
 
@@ -83,7 +81,7 @@ class NodeChoiceTest {
 
     @Test
     void aHostNameWinsOverTheNumberInIt() throws Exception {
-        known.set(2, new Target(3, "kafka03", "kafka1", -1, "broker", State.RUNNING));
+        known.set(2, new Target(3, "kafka03", "kafka1", -1, "broker", Target.State.RUNNING));
 
         assertEquals(List.of(3), choose("kafka1"));
         assertEquals(List.of(3), choose("KAFKA1"));
@@ -99,20 +97,20 @@ class NodeChoiceTest {
 
     @Test
     void anExternalClusterMayOmitANodeThatHasReplicas() {
-        setStates(State.UNKNOWN, State.UNKNOWN);
+        setStates(Target.State.UNKNOWN, Target.State.UNKNOWN);
         assertRejected(Cli.FAILED, "replicas are assigned to it", "3");
         assertRejected(Cli.USAGE, "There is no node '4'", "4");
 
-        setStates(State.RUNNING, State.RUNNING);
+        setStates(Target.State.RUNNING, Target.State.RUNNING);
         assertRejected(Cli.USAGE, "There is no node '3'", "3");
     }
 
     @Test
     void aRandomNodeIsRunningAndNotChosenYet() throws Exception {
-        setStates(State.PAUSED, State.RUNNING, State.RUNNING);
+        setStates(Target.State.PAUSED, Target.State.RUNNING, Target.State.RUNNING);
         assertEquals(List.of(3, 2), choose("3", "random", "random"));
 
-        setStates(State.DOWN, State.PAUSED, State.ISOLATED);
+        setStates(Target.State.DOWN, Target.State.PAUSED, Target.State.ISOLATED);
         assertEquals(Cli.USAGE, assertThrows(Exit.class, () -> choose("random")).code);
     }
 
@@ -199,8 +197,8 @@ class NodeChoiceTest {
         brokers.handshakeDelayMs = 60_000;
         setTimeoutMs(50);
 
-        var failure = assertThrows(KillNode.Exit.class, () -> choose("leader:t-0"));
+        var failure = assertThrows(Exit.class, () -> choose("leader:t-0"));
 
-        assertEquals(KillNode.UNREACHABLE, failure.code);
+        assertEquals(Cli.UNREACHABLE, failure.code);
     }
 }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,29 +21,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.KillNode.Mode;
-import scripts.KillNode.RuntimeKind;
-import scripts.KillNode.State;
-import scripts.KillNode.Target;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.Clients;
 import scripts.lib.core.util.Await;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests that the engine of kill-node reports a fault or a restart only if it has happened. */
 class FaultReportTest {
-    private static final KillNode.Fault PAUSE =
-            new KillNode.Fault(List.of("1"), Mode.PAUSE, true, TestCluster.PATIENCE);
+    private static final FaultRequest PAUSE =
+            new FaultRequest(List.of("1"), FaultRequest.Mode.PAUSE, true, TestCluster.PATIENCE);
 
     private final List<String> reports = new CopyOnWriteArrayList<>();
-    private final KillNode.Listener listener = new KillNode.Listener() {
+    private final Injector.Listener listener = new Injector.Listener() {
         @Override
-        public void onFault(KillNode.Plan plan, KillNode.Done done) {
+        public void onFault(Plan plan, Injector.Done done) {
             reports.add("fault " + done.node().id());
         }
 
         @Override
-        public void onRestored(KillNode.Done done) {
+        public void onRestored(Injector.Done done) {
             reports.add("restored " + done.node().id());
         }
     };
@@ -51,8 +49,7 @@ class FaultReportTest {
     private PlantedBrokers brokers;
 
     /** A runtime with one node. It rejects the requirement that the obstacle names. */
-    private record OneNode(RuntimeKind kind, Target node, String obstacle, Runnable effect)
-            implements KillNode.NodeRuntime {
+    private record OneNode(RuntimeKind kind, Target node, String obstacle, Runnable effect) implements NodeRuntime {
         OneNode(RuntimeKind kind, Target node, String obstacle) {
             this(kind, node, obstacle, () -> {});
         }
@@ -63,7 +60,7 @@ class FaultReportTest {
         }
 
         @Override
-        public void require(Mode mode) {
+        public void require(FaultRequest.Mode mode) {
             check("mode");
         }
 
@@ -73,7 +70,7 @@ class FaultReportTest {
         }
 
         @Override
-        public void requireReversible(Target target, KillNode.Fault fault) {
+        public void requireReversible(Target target, FaultRequest fault) {
             check("reversal");
         }
 
@@ -84,12 +81,12 @@ class FaultReportTest {
 
         private void check(String requirement) {
             if (requirement.equals(obstacle)) {
-                throw new KillNode.Exit(Cli.FAILED, obstacle);
+                throw new Exit(Cli.FAILED, obstacle);
             }
         }
 
         @Override
-        public Instant fault(Target target, Mode mode) {
+        public Instant fault(Target target, FaultRequest.Mode mode) {
             effect.run();
             return Instant.EPOCH;
         }
@@ -110,19 +107,19 @@ class FaultReportTest {
         brokers.close();
     }
 
-    private Target node(int id, String roles, State state) {
+    private Target node(int id, String roles, Target.State state) {
         return new Target(id, "kafka0" + id, "localhost", brokers.port(), roles, state);
     }
 
-    private KillNode.Injector injector(RuntimeKind kind, Target node, String obstacle) {
-        return new KillNode.Injector(new OneNode(kind, node, obstacle), brokers.clients(KillNode.Clients::new));
+    private Injector injector(RuntimeKind kind, Target node, String obstacle) {
+        return new Injector(new OneNode(kind, node, obstacle), brokers.clients());
     }
 
-    private static boolean isBack(KillNode.Injector injector) throws Exception {
+    private static boolean isBack(Injector injector) throws Exception {
         try {
             injector.awaitResponses(injector.runtime().nodes());
             return true;
-        } catch (KillNode.Exit e) {
+        } catch (Exit e) {
             assertEquals("exit", e.getMessage());
             return false;
         }
@@ -131,14 +128,14 @@ class FaultReportTest {
     @ParameterizedTest
     @EnumSource(names = {"EMBEDDED", "EXTERNAL"})
     void reportsAFaultAndItsEnd(RuntimeKind kind) throws Exception {
-        Target node = node(1, "broker", State.RUNNING);
+        Target node = node(1, "broker", Target.State.RUNNING);
         var runtime = new OneNode(kind, node, "", () -> brokers.fenced = Set.of(1));
-        var injector = new KillNode.Injector(runtime, brokers.clients(KillNode.Clients::new));
+        var injector = new Injector(runtime, brokers.clients());
         long startNanos = System.nanoTime();
 
-        KillNode.Injection injection = injector.inject(PAUSE, listener);
+        Injector.Injection injection = injector.inject(PAUSE, listener);
 
-        assertEquals(List.of(new KillNode.Done(node, Instant.EPOCH, true)), injection.done());
+        assertEquals(List.of(new Injector.Done(node, Instant.EPOCH, true)), injection.done());
         assertEquals(kind == RuntimeKind.EMBEDDED, injection.waited().isZero());
         assertTrue(injection.waited().toNanos() <= System.nanoTime() - startNanos);
 
@@ -149,10 +146,10 @@ class FaultReportTest {
 
     @ParameterizedTest
     @CsvSource({"DOWN, ''", "PAUSED, ''", "RUNNING, control", "RUNNING, reversal", "RUNNING, mode"})
-    void reportsNoFaultIfItIsImpossibleOrAlreadyInEffect(State state, String obstacle) {
-        KillNode.Injector injector = injector(RuntimeKind.EMBEDDED, node(1, "broker", state), obstacle);
+    void reportsNoFaultIfItIsImpossibleOrAlreadyInEffect(Target.State state, String obstacle) {
+        Injector injector = injector(RuntimeKind.EMBEDDED, node(1, "broker", state), obstacle);
 
-        assertThrows(KillNode.Exit.class, () -> injector.inject(PAUSE, listener));
+        assertThrows(Exit.class, () -> injector.inject(PAUSE, listener));
         assertEquals(List.of(), reports);
     }
 
@@ -167,36 +164,35 @@ class FaultReportTest {
     })
     void aNodeIsBackOnlyIfTheResponseCanBeItsOwn(RuntimeKind kind, int id, String roles, boolean expected)
             throws Exception {
-        assertEquals(expected, isBack(injector(kind, node(id, roles, State.RUNNING), "exit")));
+        assertEquals(expected, isBack(injector(kind, node(id, roles, Target.State.RUNNING), "exit")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"PLAINTEXT", "SSL"})
     void aLocalControllerIsBackOnlyWhileItListens(String protocol) throws Exception {
-        var clients = brokers.clients(KillNode.Clients::new).with(Map.of("security.protocol", protocol));
-        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(1, "controller", State.RUNNING), "exit");
-        assertTrue(isBack(new KillNode.Injector(runtime, clients)));
+        var clients = brokers.clients().with(Map.of("security.protocol", protocol));
+        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(1, "controller", Target.State.RUNNING), "exit");
+        assertTrue(isBack(new Injector(runtime, clients)));
 
         ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("localhost"));
         port.close();
-        Target down = new Target(1, "kafka01", "localhost", port.getLocalPort(), "controller", State.RUNNING);
-        assertFalse(isBack(new KillNode.Injector(new OneNode(RuntimeKind.EMBEDDED, down, "exit"), clients)));
+        Target down = new Target(1, "kafka01", "localhost", port.getLocalPort(), "controller", Target.State.RUNNING);
+        assertFalse(isBack(new Injector(new OneNode(RuntimeKind.EMBEDDED, down, "exit"), clients)));
     }
 
     @Test
     void theWaitForANodeThatNeverRespondsEndsAtTheTimeout() {
-        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(9, "broker", State.RUNNING), "");
-        var clients = brokers.clients(
-                (properties, timeout, name) -> new KillNode.Clients(properties, Duration.ofMillis(50), name));
-        var injector = new KillNode.Injector(runtime, clients);
+        var runtime = new OneNode(RuntimeKind.EMBEDDED, node(9, "broker", Target.State.RUNNING), "");
+        var clients =
+                brokers.clients((properties, timeout, name) -> new Clients(properties, Duration.ofMillis(50), name));
+        var injector = new Injector(runtime, clients);
 
-        assertEquals(
-                Cli.MISSED, assertThrows(KillNode.Exit.class, () -> injector.awaitResponses(runtime.nodes())).code);
+        assertEquals(Cli.MISSED, assertThrows(Exit.class, () -> injector.awaitResponses(runtime.nodes())).code);
     }
 
     @Test
     void aStartCommandCanRestoreANodeThatKafkaNoLongerLists() throws Exception {
-        KillNode.Injector injector = injector(RuntimeKind.EXTERNAL, node(1, "broker", State.UNKNOWN), "");
+        Injector injector = injector(RuntimeKind.EXTERNAL, node(1, "broker", Target.State.UNKNOWN), "");
 
         injector.restore(injector.resolveForRestore(List.of("9")), listener);
 
@@ -206,10 +202,10 @@ class FaultReportTest {
     @Test
     void withoutAQuorumOnlyTheNodeThatChangedIsAffected() throws Exception {
         brokers.isLeaderless = true;
-        List<Target> nodes = List.of(node(1, "broker", State.UNKNOWN), node(3, "broker", State.UNKNOWN));
-        var plan = new KillNode.Plan(PAUSE, nodes, List.of(), -1);
+        List<Target> nodes = List.of(node(1, "broker", Target.State.UNKNOWN), node(3, "broker", Target.State.UNKNOWN));
+        var plan = new Plan(PAUSE, nodes, List.of(), -1);
 
-        try (var watch = new KillNode.EffectWatch(brokers.clients(KillNode.Clients::new), plan)) {
+        try (var watch = new EffectWatch(brokers.clients(), plan)) {
             watch.start();
             brokers.fenced = Set.of(3);
 
@@ -221,7 +217,7 @@ class FaultReportTest {
     /** A dedicated controller without a known address can't be asked, so waiting for it would never succeed. */
     @Test
     void aControllerThatIsOutOfReachIsNotAwaited() throws Exception {
-        Target hidden = new Target(9, "kafka09", "localhost", -1, "controller", State.UNKNOWN);
+        Target hidden = new Target(9, "kafka09", "localhost", -1, "controller", Target.State.UNKNOWN);
 
         assertTrue(isBack(injector(RuntimeKind.EXTERNAL, hidden, "exit")));
     }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,14 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import scripts.KillNode.Clients;
-import scripts.KillNode.Effect;
-import scripts.KillNode.ImpactModel.Link;
-import scripts.KillNode.ImpactModel.LinkFaults;
-import scripts.KillNode.Plan;
-import scripts.KillNode.Risk;
-import scripts.KillNode.State;
-import scripts.KillNode.Target;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.observer.ClusterObserver;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
 
@@ -35,7 +30,7 @@ class FaultForecastTest {
     private static final short METADATA_VERSION_OF_3_6 = 14;
 
     private final List<Target> known = new ArrayList<>();
-    private Optional<LinkFaults> links = Optional.of(LinkFaults.NONE);
+    private Optional<ImpactModel.LinkFaults> links = Optional.of(ImpactModel.LinkFaults.NONE);
     private PlantedBrokers brokers;
     private Clients clients;
 
@@ -54,11 +49,11 @@ class FaultForecastTest {
             brokers.close();
         }
         brokers = new PlantedBrokers(kind, 0);
-        clients = brokers.clients(Clients::new);
-        setStates(State.RUNNING, State.RUNNING, State.RUNNING);
+        clients = brokers.clients();
+        setStates(Target.State.RUNNING, Target.State.RUNNING, Target.State.RUNNING);
     }
 
-    private void setStates(State... states) {
+    private void setStates(Target.State... states) {
         known.clear();
         for (int id = 1; id <= states.length; id++) {
             known.add(new Target(id, "kafka0" + id, "localhost", brokers.port(), "broker,controller", states[id - 1]));
@@ -70,21 +65,21 @@ class FaultForecastTest {
     }
 
     private void setRoles(int id, String roles) {
-        known.set(id - 1, new Target(id, "kafka0" + id, "localhost", brokers.port(), roles, State.RUNNING));
+        known.set(id - 1, new Target(id, "kafka0" + id, "localhost", brokers.port(), roles, Target.State.RUNNING));
     }
 
     private Plan forecast(int... ids) throws Exception {
         List<Target> targets =
                 IntStream.of(ids).mapToObj(id -> known.get(id - 1)).toList();
-        var fault = new KillNode.Fault(targets.stream().map(Target::name).toList(), KillNode.Mode.KILL, false);
+        var fault = new FaultRequest(targets.stream().map(Target::name).toList(), FaultRequest.Mode.KILL, false);
 
-        return new KillNode.Predictor(clients, known, links).predict(fault, targets);
+        return new Predictor(clients, known, links).predict(fault, targets);
     }
 
     /** Each expected effect is its key, followed by its risk if it has one. */
     private static void assertEffects(Plan plan, String... expected) {
         var actual = plan.effects().stream()
-                .map(effect -> effect.key() + (effect.risk() == Risk.NONE ? "" : " " + effect.risk()));
+                .map(effect -> effect.key() + (effect.risk() == Effect.Risk.NONE ? "" : " " + effect.risk()));
         assertEquals(List.of(expected), actual.toList(), plan.toString());
     }
 
@@ -92,8 +87,8 @@ class FaultForecastTest {
         assertTrue(plan.effects().stream().anyMatch(effect -> effect.sentence().contains(text)), plan.toString());
     }
 
-    private static Set<Link> between(int first, int second) {
-        return Set.of(new Link(first, second), new Link(second, first));
+    private static Set<ImpactModel.Link> between(int first, int second) {
+        return Set.of(new ImpactModel.Link(first, second), new ImpactModel.Link(second, first));
     }
 
     private int quorumRequests() {
@@ -130,7 +125,7 @@ class FaultForecastTest {
 
     @Test
     void aFailedNodeCountsBeforeTheMetadataShowsIt() throws Exception {
-        setStates(State.RUNNING, State.RUNNING, State.PAUSED);
+        setStates(Target.State.RUNNING, Target.State.RUNNING, Target.State.PAUSED);
 
         assertEffects(forecast(1), "lost HARM", "partitions OFFLINE");
     }
@@ -145,19 +140,19 @@ class FaultForecastTest {
 
     @Test
     void aCutLinkBetweenTheRemainingVotersCostsTheQuorum() throws Exception {
-        links = Optional.of(new LinkFaults(between(1, 3), Set.of()));
+        links = Optional.of(new ImpactModel.LinkFaults(between(1, 3), Set.of()));
 
         assertSays(forecast(2), "1 of 3 voters remains connected despite the cut links, so the quorum is lost.");
     }
 
     @Test
     void aSlowLinkIsHarmfulOnlyIfItsFailureWouldBe() throws Exception {
-        links = Optional.of(new LinkFaults(Set.of(), between(1, 3)));
+        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 3)));
         assertEffects(forecast(2), "slow HARM", "partitions", "slow-links HARM");
         assertEffects(forecast(3), "holds", "partitions");
 
         brokers.voters = List.of(2);
-        links = Optional.of(new LinkFaults(Set.of(), between(1, 2)));
+        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 2)));
         assertEffects(forecast(3), "holds", "partitions", "slow-links");
     }
 
@@ -191,7 +186,7 @@ class FaultForecastTest {
 
     @Test
     void doesNotWaitForAnElectionIfHalfOfTheVotersAreDown() throws Exception {
-        setStates(State.RUNNING, State.DOWN, State.RUNNING);
+        setStates(Target.State.RUNNING, Target.State.DOWN, Target.State.RUNNING);
         setRoles(3, "broker");
         brokers.leaderlessQuorumResponses.set(1);
 
@@ -234,7 +229,7 @@ class FaultForecastTest {
     }
 
     private List<String> voterHosts() throws Exception {
-        try (var observer = KillNode.ClusterObserver.open(clients, KillNode.ClusterObserver.Scope.QUORUM)) {
+        try (var observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
             return observer.awaitVoters().voters().stream().map(Node::host).toList();
         }
     }
@@ -258,7 +253,7 @@ class FaultForecastTest {
         setRoles(3, "controller");
         assertEffects(forecast(1), "holds", "partitions");
 
-        setStates(State.RUNNING, State.RUNNING, State.DOWN);
+        setStates(Target.State.RUNNING, Target.State.RUNNING, Target.State.DOWN);
         assertEffects(forecast(1), "holds", "partitions");
     }
 
@@ -279,7 +274,7 @@ class FaultForecastTest {
         assertEffects(forecast(1), "holds", "partitions OFFLINE");
         assertEffects(forecast(3), "holds", "partitions");
 
-        setStates(State.DOWN, State.RUNNING, State.RUNNING);
+        setStates(Target.State.DOWN, Target.State.RUNNING, Target.State.RUNNING);
         assertEffects(forecast(3), "holds", "partitions");
     }
 
@@ -327,7 +322,7 @@ class FaultForecastTest {
     @Test
     void aDedicatedControllerThatHasJustFailedDoesNotKeepTheQuorum() throws Exception {
         start(Kind.PART_LISTENER);
-        known.set(2, new Target(3, "kafka03", "", -1, "controller", State.UNKNOWN));
+        known.set(2, new Target(3, "kafka03", "", -1, "controller", Target.State.UNKNOWN));
         brokers.lastFetchMs.put(3, System.currentTimeMillis());
 
         assertSays(forecast(1), "1 of 3 voters remains, so the quorum is lost.");

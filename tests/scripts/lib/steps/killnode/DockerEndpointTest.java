@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.killnode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.KillNode;
 import scripts.lib.core.os.LocalProcess;
 import support.ChildArchive;
 import support.TestCluster;
@@ -94,7 +95,7 @@ class DockerEndpointTest {
     @ParameterizedTest
     @ValueSource(strings = {"", " \n", "null"})
     void anEmptyConfigurationHasNoSettings(String text) throws Exception {
-        assertEquals(Map.of(), KillNode.DockerEngine.readJson(Files.writeString(home.resolve("config.json"), text)));
+        assertEquals(Map.of(), DockerEngine.readJson(Files.writeString(home.resolve("config.json"), text)));
     }
 
     @Test

@@ -1,0 +1,202 @@
+package scripts.lib.steps.killnode;
+
+import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
+import static scripts.lib.core.util.ExitCodes.OK;
+import static scripts.lib.core.util.ExitCodes.USAGE;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import scripts.lib.core.cli.ConnectionOptions;
+import scripts.lib.core.cli.InputParser;
+import scripts.lib.core.cli.Output;
+import scripts.lib.core.cli.ProgramSecrets;
+import scripts.lib.core.cli.ReleasablePipe;
+import scripts.lib.core.cli.Runner;
+import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.util.ExitCodes.Exit;
+
+/**
+ * Injects a fault into Kafka nodes. With {@code --restore}, or as start-node, it reverts the fault.
+ *
+ * <p>A {@link NodeRuntime} reaches the nodes as containers, as local processes, or through the user's own commands.
+ * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
+ * asks Kafka whether the quorum and the partitions would survive.
+ */
+@Command(
+        name = "kill-node",
+        header = {"./jbang kill-node controller --for 30s", "./jbang start-node all"},
+        description = {
+            "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact"
+                    + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
+                    + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
+            "",
+            "start-node restores nodes after any of these faults, and waits until they respond."
+        },
+        customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
+public class KillNodeCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "0..*",
+            description = {
+                "A node ID such as 1, a name such as kafka01, or one of the following:",
+                "controller  the active controller",
+                "random      a random running node",
+                "all         every node",
+                "-           the nodes that stdin names",
+                "leader:TOPIC-PARTITION",
+                "            the leader of a partition",
+                "coordinator:GROUP",
+                "            the coordinator of a consumer group",
+                "transaction-coordinator:ID",
+                "            the coordinator of a transactional ID"
+            })
+    List<String> targets = List.of();
+
+    @Option(
+            names = "--mode",
+            paramLabel = "kill|stop|pause|disconnect|isolate",
+            description = {
+                "The fault to inject (default: kill):",
+                "kill        Kill the process with SIGKILL.",
+                "stop        Shut the node down cleanly, and wait until it has exited.",
+                "pause       Suspend the process.",
+                "disconnect  Cut the node off from the other nodes and from clients. This requires Docker, or"
+                        + " 'cluster up --links'.",
+                "isolate     Cut the node off from the other nodes only. This requires 'cluster up --links'."
+            })
+    FaultRequest.Mode mode = FaultRequest.Mode.KILL;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "Restore the nodes after this long, or earlier if you press Ctrl-C.")
+    Duration lasting;
+
+    @Option(names = "--restore", description = "Restore the nodes instead of injecting a fault, as start-node does.")
+    boolean restore;
+
+    @Option(names = "--no-wait", description = "Don't wait for the restored nodes to respond.")
+    boolean noWait;
+
+    @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--force",
+            description = "Inject the fault even if the cluster would lose its quorum, a partition would go"
+                    + " offline, or the impact is unknown.")
+    boolean force;
+
+    @Mixin(name = AccessOptions.HEADING)
+    AccessOptions accessOptions = new AccessOptions();
+
+    @Mixin
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Mixin
+    Output output = new Output();
+
+    public static void main(String... args) {
+        ReleasablePipe.install();
+        System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
+    }
+
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
+        return new KillNodeCommand().runner().run(out, err, args);
+    }
+
+    Runner runner() {
+        Runner runner = new Runner(this, output, connection);
+        output.adaptAdvice = runner::adaptAdviceWithRuntime;
+        runner.secretFinder = new ProgramSecrets(output.secrets)::collectTyped;
+        runner.limitCleanupTo(
+                () -> lasting == null ? Runner.CLEANUP_TIMEOUT : Injector.undoPatience(connection.timeout));
+        return runner;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        accessOptions.warnAboutUnused(output::say);
+        Injector injector = accessOptions
+                .access()
+                .withOtherContainers()
+                .open(connection.timeout, connection::useLocalCluster, () -> connection.resolve(output::say));
+        connection.bootstrapServer = injector.addresses();
+        FaultReport report = new FaultReport(output, injector.runtime(), lasting);
+        report.announceRuntime();
+        if (injector.runtime().kind() == RuntimeKind.EXTERNAL && !dryRun) {
+            connection.announceCluster(output::say);
+        }
+
+        Duration effectTimeout = lasting == null
+                ? FaultRequest.EFFECT_TIMEOUT
+                : Collections.min(List.of(lasting, FaultRequest.EFFECT_TIMEOUT));
+        FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
+        if (restore) {
+            restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
+        } else if (dryRun) {
+            Plan plan = injector.plan(fault);
+            report.nameContainers(plan.nodes());
+            plan.describeDryRun().forEach(output::say);
+            output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
+        } else if (lasting == null) {
+            report.printImpact(injector.inject(fault, report));
+        } else {
+            injectForAWhile(injector, fault, report);
+        }
+
+        if (dryRun) {
+            output.say("Nothing was done.");
+        }
+        return OK;
+    }
+
+    private void injectForAWhile(Injector injector, FaultRequest fault, FaultReport report) throws Exception {
+        if (injector.runtime().kind() == RuntimeKind.EXTERNAL && accessOptions.startCommand == null) {
+            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+        }
+
+        try {
+            Injector.Injection injection = injector.inject(fault, report);
+            report.printImpact(injection);
+
+            // The wait for evidence must not prolong the fault.
+            long remainingMs = Math.max(0, lasting.minus(injection.waited()).toMillis());
+            output.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", remainingMs / 1e3);
+            Thread.sleep(remainingMs);
+        } finally {
+            injector.restore(injector.affected(), report);
+            injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
+        }
+        injector.awaitResponses(noWait ? List.of() : injector.affected());
+    }
+
+    private void restoreNodes(Injector injector, List<Target> nodes, FaultReport report) throws Exception {
+        List<Target> failed = nodes.stream().filter(node -> !node.isRunning()).toList();
+        if (failed.isEmpty()) {
+            report.sayNothingToRestore();
+        }
+        failed.forEach(injector.runtime()::requireControl);
+        report.nameContainers(failed);
+
+        if (dryRun) {
+            failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state()));
+            output.emit("forecast", new ForecastEvent("restore", Target.ids(failed), false, List.of(), List.of()));
+        } else {
+            injector.restore(failed, report);
+            try {
+                injector.awaitResponses(noWait ? List.of() : nodes);
+            } catch (InterruptedException e) {
+                throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
+            }
+            failed.forEach(node -> report.printResult(node, "restored", node.label()));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package scripts.lib.steps.killnode;
+
+import java.util.List;
+import java.util.Locale;
+import org.apache.kafka.common.Node;
+import scripts.lib.core.kafka.ClusterState;
+import scripts.lib.core.kafka.PortState;
+
+/**
+ * A node, as its runtime knows it.
+ *
+ * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
+ * @param roles the value of process.roles, or an empty string if it is unknown
+ */
+public record Target(int id, String name, String host, int port, String roles, State state) {
+    public static boolean areAllDown(List<Target> nodes) {
+        return nodes.stream().allMatch(node -> node.state == State.DOWN);
+    }
+
+    public boolean isRunning() {
+        return state == State.RUNNING;
+    }
+
+    /**
+     * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
+     * controller's port from this machine, but it doesn't refuse connections.
+     */
+    boolean isGoneIn(ClusterState cluster) {
+        if (state != State.UNKNOWN) {
+            return !isRunning();
+        }
+
+        PortState seen = cluster.portOf(id);
+        return seen == PortState.CLOSED
+                || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
+    }
+
+    Node toNode() {
+        return new Node(id, host, port);
+    }
+
+    boolean isBroker() {
+        return !roles.equals("controller");
+    }
+
+    boolean isVoter() {
+        return roles.contains("controller");
+    }
+
+    String label() {
+        return "node " + id + " (" + name + ")";
+    }
+
+    static List<Integer> ids(List<Target> nodes) {
+        return nodes.stream().map(node -> node.id).toList();
+    }
+
+    public enum State {
+        RUNNING,
+        STOPPING,
+        DOWN,
+        PAUSED,
+        DISCONNECTED,
+        ISOLATED,
+        UNKNOWN;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

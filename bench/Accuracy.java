@@ -20,8 +20,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.Latencies;
+import scripts.lib.steps.perftest.LoadListener;
+import scripts.lib.steps.perftest.LoadSettings;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.LoadTest;
 import support.KnownServer;
 
 /** Compares reported rates and times with known ones. Tests can't assert these, because they depend on the machine. */
@@ -51,40 +57,39 @@ class Accuracy {
         for (int round = 0; round < rounds; round++) {
             List<ProcessHandle> self = List.of(ProcessHandle.current());
             double cpuSecondsBefore = Commands.cpu(self);
-            PerfTest.Summary below = loadSimulatedServer(1_000);
+            LoadSummary below = loadSimulatedServer(1_000);
             add("perf at 1000 records/s, % of a core", 100 * (Commands.cpu(self) - cpuSecondsBefore) / below.seconds());
             add("perf at 1000 records/s, rate", rateWithoutDelay(below));
             for (String figure : List.of("p50", "p99", "max")) {
-                double measuredMs = PerfTest.Latencies.ms(below.response(), figure);
+                double measuredMs = Latencies.ms(below.response(), figure);
                 add(figure + " for a delay of " + SERVER_DELAY_MS + " ms", measuredMs);
             }
 
-            PerfTest.Summary above = loadSimulatedServer(3_450);
+            LoadSummary above = loadSimulatedServer(3_450);
             add("rate for a capacity of " + SERVER_RECORDS_PER_SECOND + " records/s", rateWithoutDelay(above));
             add("find-controller --timeout " + TIMEOUT_SECONDS + "s on a silent port, s", secondsToGiveUp());
         }
         print();
     }
 
-    private static PerfTest.Summary loadSimulatedServer(int recordsPerSecond) throws Exception {
-        var connector = new PerfTest.Connector() {
+    private static LoadSummary loadSimulatedServer(int recordsPerSecond) throws Exception {
+        var connector = new Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KnownServer(SERVER_RECORDS_PER_SECOND, SERVER_DELAY_MS);
             }
 
             @Override
-            public Optional<String> checkTopics(
-                    PerfTest.Clients clients, List<String> topics, PerfTest.Listener listener) {
+            public Optional<String> checkTopics(Clients clients, List<String> topics, LoadListener listener) {
                 return Optional.empty();
             }
         };
-        var pace = new PerfTest.Pace(recordsPerSecond, Long.MAX_VALUE, Duration.ofSeconds(2), 0, Optional.empty());
-        return measure(connector, PerfTest.Workload.of("t", 10), pace);
+        var pace = new LoadSettings.Pace(recordsPerSecond, Long.MAX_VALUE, Duration.ofSeconds(2), 0, Optional.empty());
+        return measure(connector, LoadSettings.Workload.of("t", 10), pace);
     }
 
     /** A run lasts until its last response, which the server delays. */
-    private static double rateWithoutDelay(PerfTest.Summary summary) {
+    private static double rateWithoutDelay(LoadSummary summary) {
         return summary.records() / (summary.seconds() - SERVER_DELAY_MS / 1e3);
     }
 
@@ -103,7 +108,7 @@ class Accuracy {
         String apache = Commands.java() + " -cp " + commands.apacheTools() + " org.apache.kafka.tools.";
         String load = "--bootstrap-server " + Cli.Common.LAB_NODES + " --num-records " + PAUSED_RECORDS
                 + " --throughput 1000 --record-size 1000 --command-property acks=1 buffer.memory=262144 --topic ";
-        var pace = new PerfTest.Pace(1_000, PAUSED_RECORDS, PerfTest.Pace.FOREVER, 0, Optional.empty());
+        var pace = new LoadSettings.Pace(1_000, PAUSED_RECORDS, LoadSettings.Pace.FOREVER, 0, Optional.empty());
         Path output = commands.home.resolve("apache.txt");
 
         for (int round = 0; round < rounds; round++) {
@@ -111,7 +116,7 @@ class Accuracy {
             compareWithBroker(
                     "perf",
                     ours,
-                    () -> measure(new PerfTest.Connector(), PerfTest.Workload.of(ours, 1_000), pace)
+                    () -> measure(new Connector(), LoadSettings.Workload.of(ours, 1_000), pace)
                                     .response()
                                     .getMean()
                             / 1e3);
@@ -156,16 +161,16 @@ class Accuracy {
         return delaysMs.getAverage() - delaysMs.getMin();
     }
 
-    private static PerfTest.Summary measure(
-            PerfTest.Connector connector, PerfTest.Workload workload, PerfTest.Pace pace) throws Exception {
+    private static LoadSummary measure(Connector connector, LoadSettings.Workload workload, LoadSettings.Pace pace)
+            throws Exception {
         System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
         Properties producer = new Properties();
         producer.putAll(CLIENT);
         producer.putAll(Map.of("acks", "1", "buffer.memory", "262144"));
 
-        var clients = new PerfTest.Clients(producer, Duration.ofSeconds(30), Cli.Common.LAB_NODES);
-        var settings = new PerfTest.Settings(workload, pace, PerfTest.Recording.DEFAULT);
-        return new PerfTest.LoadTest(connector, clients, settings, new PerfTest.Listener() {})
+        var clients = new Clients(producer, Duration.ofSeconds(30), Cli.Common.LAB_NODES);
+        var settings = new LoadSettings(workload, pace, LoadSettings.Recording.DEFAULT);
+        return new LoadTest(connector, clients, settings, new LoadListener() {})
                 .measure()
                 .summary();
     }

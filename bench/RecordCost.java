@@ -7,7 +7,8 @@ package bench;
 
 import java.lang.management.ManagementFactory;
 import java.util.*;
-import scripts.PerfTest;
+import scripts.lib.steps.perftest.LatencyKind;
+import scripts.lib.steps.perftest.Tally;
 
 /**
  * Measures the callback of an acknowledged record, clock reading included, against a loop without it: the median of the
@@ -19,9 +20,8 @@ class RecordCost {
 
     public static void main(String... args) {
         for (boolean limited : new boolean[] {false, true}) {
-            PerfTest.Tally tally = limited
-                    ? new PerfTest.Tally(PerfTest.Kind.SERVICE, PerfTest.Kind.RESPONSE)
-                    : new PerfTest.Tally(PerfTest.Kind.SERVICE);
+            Tally tally =
+                    limited ? new Tally(LatencyKind.SERVICE, LatencyKind.RESPONSE) : new Tally(LatencyKind.SERVICE);
             List<Double> with = new ArrayList<>(), without = new ArrayList<>();
             long bytes = 0;
             for (int round = -2; round < ROUNDS; round++) { // two to warm up

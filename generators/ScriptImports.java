@@ -1,4 +1,5 @@
 import com.sun.source.tree.ImportTree;
+import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,15 @@ final class ScriptImports {
     private static boolean isAmbiguous(Import each, Set<Import> wildcards) {
         return wildcards.stream()
                 .filter(other -> !other.isStatic && !other.owner.equals(each.owner))
-                .map(other -> other.owner.replace('.', '/') + "/" + each.name + ".class")
-                .anyMatch(classFile -> ClassLoader.getSystemResource(classFile) != null);
+                .anyMatch(other -> isPublicClass(other.owner + "." + each.name));
+    }
+
+    private static boolean isPublicClass(String name) {
+        try {
+            return Modifier.isPublic(Class.forName(name, false, ClassLoader.getSystemClassLoader())
+                    .getModifiers());
+        } catch (ClassNotFoundException | NoClassDefFoundError absent) {
+            return false;
+        }
     }
 }

@@ -25,7 +25,14 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Phrases;
 import scripts.lib.core.util.Spread;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.LatencyKind;
+import scripts.lib.steps.perftest.LoadOptions;
+import scripts.lib.steps.perftest.LoadResult;
+import scripts.lib.steps.perftest.LoadSettings;
+import scripts.lib.steps.perftest.LoadSummary;
 
 /**
  * Runs the same load with several producer settings, in a balanced order: each setting comes equally often at each
@@ -110,7 +117,7 @@ public class CompareSettings implements Callable<Integer> {
     double throughput;
 
     @Mixin(name = "Load")
-    PerfTest.LoadOptions load = new PerfTest.LoadOptions();
+    LoadOptions load = new LoadOptions();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -196,7 +203,7 @@ public class CompareSettings implements Callable<Integer> {
         Cli.require(rounds >= 2, "--rounds must be at least 2, because one round gives no confidence interval.");
         Map<String, String> compared = byLetter();
         compared.values().forEach(CompareSettings::properties);
-        Map<String, List<PerfTest.Summary>> runs = runAll(compared);
+        Map<String, List<LoadSummary>> runs = runAll(compared);
         int compares = runs.get(FIRST).size();
         List<Row> rows = rows(runs);
         rows.stream().filter(row -> row.ratio != null).forEach(row -> emit(row, compared, compares));
@@ -271,7 +278,7 @@ public class CompareSettings implements Callable<Integer> {
     }
 
     /** Returns the runs of each setting, in the order of the rounds. */
-    private Map<String, List<PerfTest.Summary>> runAll(Map<String, String> compared) throws Exception {
+    private Map<String, List<LoadSummary>> runAll(Map<String, String> compared) throws Exception {
         List<int[]> square = square(compared.size());
         int balanced = (rounds + square.size() - 1) / square.size() * square.size();
         if (balanced > rounds) {
@@ -280,7 +287,7 @@ public class CompareSettings implements Callable<Integer> {
                             + " the other settings.",
                     balanced);
         }
-        Map<String, List<PerfTest.Summary>> runs = new TreeMap<>();
+        Map<String, List<LoadSummary>> runs = new TreeMap<>();
         for (String letter : compared.keySet()) {
             runs.put(letter, new ArrayList<>());
             load(compared.get(letter)); // warms it up, and is not compared
@@ -299,13 +306,12 @@ public class CompareSettings implements Callable<Integer> {
         return runs;
     }
 
-    private void runRound(
-            int number, int[] order, Map<String, String> compared, Map<String, List<PerfTest.Summary>> runs)
+    private void runRound(int number, int[] order, Map<String, String> compared, Map<String, List<LoadSummary>> runs)
             throws Exception {
         List<String> letters = List.copyOf(runs.keySet());
         for (int at : order) {
             String letter = letters.get(at);
-            PerfTest.Summary run = load(compared.get(letter));
+            LoadSummary run = load(compared.get(letter));
             runs.get(letter).add(run);
             common.say(
                     "round %d, %s: %.0f records/s, p50 %.2f ms, p99 %.2f ms",
@@ -330,38 +336,38 @@ public class CompareSettings implements Callable<Integer> {
     }
 
     /** Runs the load with a setting. Tests override it. */
-    PerfTest.Summary load(String setting) throws Exception {
+    LoadSummary load(String setting) throws Exception {
         Map<String, String> properties = properties(setting);
         Optional<String> topic = Optional.ofNullable(properties.remove("topic"));
-        var pace = new PerfTest.Pace(throughput, Long.MAX_VALUE, duration, 0, Optional.empty());
+        var pace = new LoadSettings.Pace(throughput, Long.MAX_VALUE, duration, 0, Optional.empty());
 
-        PerfTest.Result result = series.run(connector(), new LoadSeries.Load(pace, topic, properties), progress -> {});
+        LoadResult result = series.run(connector(), new LoadSeries.Load(pace, topic, properties), progress -> {});
         requireComparable(setting, result.summary());
         return result.summary();
     }
 
     /** Tests substitute a producer with known behavior. */
-    PerfTest.Connector connector() {
-        return new PerfTest.Connector();
+    Connector connector() {
+        return new Connector();
     }
 
-    private static void requireComparable(String setting, PerfTest.Summary run) {
+    private static void requireComparable(String setting, LoadSummary run) {
         String with = "With the setting '" + setting + "', ";
         if (run.records() == 0 || run.failed() > 0) {
             int code = run.records() == 0 ? Cli.ALL_FAILED : 1;
-            String failed = PerfTest.countOf(run.failed(), "send");
+            String failed = Phrases.countOf(run.failed(), "send");
             throw new Cli.Exit(code, with + failed + " failed, so the settings can't be compared.");
         }
-        PerfTest.ReadBack read = run.read();
+        LoadSummary.ReadBack read = run.read();
         if (read != null && read.missing() > 0) {
-            String missing = PerfTest.countOf(read.missing(), "acknowledged record");
+            String missing = Phrases.countOf(read.missing(), "acknowledged record");
             throw new Cli.Exit(Cli.INCOMPLETE, with + missing + " couldn't be read back within --timeout.");
         }
     }
 
     // ---- The figures ----
 
-    private List<Row> rows(Map<String, List<PerfTest.Summary>> runs) {
+    private List<Row> rows(Map<String, List<LoadSummary>> runs) {
         List<Row> rows = new ArrayList<>();
         figures().forEach((figure, of) -> {
             double[] first = valuesOf(runs.get(FIRST), of);
@@ -370,7 +376,7 @@ public class CompareSettings implements Callable<Integer> {
         return rows;
     }
 
-    private static double[] valuesOf(List<PerfTest.Summary> runs, ToDoubleFunction<PerfTest.Summary> figure) {
+    private static double[] valuesOf(List<LoadSummary> runs, ToDoubleFunction<LoadSummary> figure) {
         return runs.stream().mapToDouble(figure).toArray();
     }
 
@@ -383,22 +389,22 @@ public class CompareSettings implements Callable<Integer> {
         return new Row(letter, figure, median, Ratio.of(ratios));
     }
 
-    private Map<String, ToDoubleFunction<PerfTest.Summary>> figures() {
-        Map<String, ToDoubleFunction<PerfTest.Summary>> figures = new LinkedHashMap<>();
+    private Map<String, ToDoubleFunction<LoadSummary>> figures() {
+        Map<String, ToDoubleFunction<LoadSummary>> figures = new LinkedHashMap<>();
         figures.put("records/s", this::recordsPerSec);
         figures.put("p50 ms", run -> latencyMs(run, 50));
         figures.put("p99 ms", run -> latencyMs(run, 99));
         figures.put("p99.9 ms", run -> latencyMs(run, 99.9));
-        if (load.e2e) figures.put("e2e p99 ms", run -> latencyMs(run.latencies().get(PerfTest.Kind.E2E), 99));
+        if (load.e2e) figures.put("e2e p99 ms", run -> latencyMs(run.latencies().get(LatencyKind.E2E), 99));
         return figures;
     }
 
     /** Returns the requested rate where it was reached: the wait for the last answer does not make it lower. */
-    private double recordsPerSec(PerfTest.Summary run) {
+    private double recordsPerSec(LoadSummary run) {
         return throughput > 0 && run.reached(throughput) ? throughput : run.recordsPerSec();
     }
 
-    private static double latencyMs(PerfTest.Summary run, double percentile) {
+    private static double latencyMs(LoadSummary run, double percentile) {
         return latencyMs(run.response(), percentile);
     }
 

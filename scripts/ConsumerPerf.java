@@ -48,6 +48,12 @@ import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Phrases;
+import scripts.lib.steps.perftest.Formats;
+import scripts.lib.steps.perftest.Latencies;
+import scripts.lib.steps.perftest.LatencyKind;
+import scripts.lib.steps.perftest.Objective;
+import scripts.lib.steps.perftest.ObjectiveParser;
 
 /**
  * Reads topics as a member of a group and measures how fast: a drop-in for {@code kafka-consumer-perf-test}, with its
@@ -95,12 +101,12 @@ class ConsumerPerf implements Callable<Integer> {
             names = "--slo",
             split = ",",
             paramLabel = "OBJECTIVE",
-            converter = PerfTest.ObjectiveParser.class,
+            converter = ObjectiveParser.class,
             description = "Exit with code 15 if the run misses any of these comma-separated SLOs. Set a minimum rate"
                     + " with throughput=9000 (records/s) or mb=9 (MB/s). Set a maximum latency with p99=50ms, avg=10ms"
                     + " or max=1s. Latency is the time from a record's timestamp until poll() returns the record. It is"
                     + " measured only for records that are written during the run.")
-    List<PerfTest.Objective> objectives = List.of();
+    List<Objective> objectives = List.of();
 
     @Mixin
     Cli.Common common = new Cli.Common() {
@@ -254,8 +260,8 @@ class ConsumerPerf implements Callable<Integer> {
         }
         refuse(numRecords <= 0, "--num-records must be greater than zero.");
         refuse(output.intervalMs <= 0, "--reporting-interval must be greater than zero.");
-        for (PerfTest.Objective objective : objectives) {
-            boolean isOfProducer = objective.kind() != null && objective.kind() != PerfTest.Kind.E2E;
+        for (Objective objective : objectives) {
+            boolean isOfProducer = objective.kind() != null && objective.kind() != LatencyKind.E2E;
             boolean isUnknown = isOfProducer || objective.figure().equals("failed");
             refuse(isUnknown, "--slo " + objective.text() + " applies only to producers. Use it with './jbang perf'.");
         }
@@ -404,7 +410,7 @@ class ConsumerPerf implements Callable<Integer> {
                         .with("corrupt", end == TopicRun.End.CORRUPT)
                         .toArray());
         if (output.printMetrics) {
-            PerfTest.Formats.printMetrics(common.json ? common.err : common.out, Map.copyOf(consumer.metrics()));
+            Formats.printMetrics(common.json ? common.err : common.out, Map.copyOf(consumer.metrics()));
         }
         sayLatencies(latencies);
         List<String> missed = missedObjectives(whole, latencies);
@@ -424,9 +430,9 @@ class ConsumerPerf implements Callable<Integer> {
         return latencies.getTotalCount() > 0 && run.records.aheadMs() == 0;
     }
 
-    private PerfTest.Latencies byKind(Histogram latencies, PerfTest.Kind... emptyKinds) {
-        PerfTest.Latencies byKind = new PerfTest.Latencies(emptyKinds);
-        byKind.add(PerfTest.Kind.E2E, latencies);
+    private Latencies byKind(Histogram latencies, LatencyKind... emptyKinds) {
+        Latencies byKind = new Latencies(emptyKinds);
+        byKind.add(LatencyKind.E2E, latencies);
         return byKind;
     }
 
@@ -434,7 +440,7 @@ class ConsumerPerf implements Callable<Integer> {
         EventFields fields = consumption.fields();
         if (hasLatencies(latencies)) {
             // A consumer has no service time, but released events contain its fields with zeros.
-            PerfTest.Formats.fields(byKind(latencies, PerfTest.Kind.SERVICE)).forEach(fields::with);
+            Formats.fields(byKind(latencies, LatencyKind.SERVICE)).forEach(fields::with);
         }
         return fields;
     }
@@ -446,17 +452,17 @@ class ConsumerPerf implements Callable<Integer> {
                     "Latency can't be measured, because a producer's clock is at least %d ms ahead of this machine's.",
                     aheadMs);
         } else if (latencies.getTotalCount() > 0) {
-            PerfTest.Formats.table(byKind(latencies)).forEach(common.err::println);
+            Formats.table(byKind(latencies)).forEach(common.err::println);
         }
     }
 
     private List<String> missedObjectives(Consumption whole, Histogram latencies) {
         List<String> missed = new ArrayList<>();
-        for (PerfTest.Objective objective : objectives) {
+        for (Objective objective : objectives) {
             double value = switch (objective.figure()) {
                 case "throughput" -> whole.recordsPerSec();
                 case "mb" -> whole.mbPerSec();
-                default -> hasLatencies(latencies) ? PerfTest.Latencies.ms(latencies, objective.figure()) : Double.NaN;
+                default -> hasLatencies(latencies) ? Latencies.ms(latencies, objective.figure()) : Double.NaN;
             };
             if (Double.isNaN(value)) {
                 missed.add(missed(
@@ -469,7 +475,7 @@ class ConsumerPerf implements Callable<Integer> {
         return missed;
     }
 
-    private static String missed(PerfTest.Objective objective, String reason) {
+    private static String missed(Objective objective, String reason) {
         return "The SLO " + objective.text() + " was missed. " + reason;
     }
 
@@ -480,12 +486,12 @@ class ConsumerPerf implements Callable<Integer> {
         }
         if (run.records.outOfOrder() > 0) {
             String first = run.records.firstOutOfOrder().orElseThrow();
-            String count = PerfTest.countOf(run.records.outOfOrder(), "record");
+            String count = Phrases.countOf(run.records.outOfOrder(), "record");
             common.say("The consumer received %s out of order. The problem first occurred when %s.", count, first);
             return Cli.ANOMALY;
         }
         if (end == TopicRun.End.INTERRUPTED) {
-            common.say("Interrupted after %s.", PerfTest.countOf(run.records.records(), "record"));
+            common.say("Interrupted after %s.", Phrases.countOf(run.records.records(), "record"));
             return 130;
         }
         if (run.partitions() == 0) {
@@ -494,7 +500,7 @@ class ConsumerPerf implements Callable<Integer> {
         }
         if (end == TopicRun.End.NOTHING_MORE) {
             String sentence = "The consumer received only %d of %s. It stopped after waiting %s for more (--timeout).";
-            String wanted = PerfTest.countOf(numRecords, "record");
+            String wanted = Phrases.countOf(numRecords, "record");
             common.say(sentence, run.records.records(), wanted, seconds(common.options.timeout));
             return Cli.INCOMPLETE;
         }

@@ -21,6 +21,18 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Phrases;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.Formats;
+import scripts.lib.steps.perftest.Latencies;
+import scripts.lib.steps.perftest.LatencyKind;
+import scripts.lib.steps.perftest.LoadListener;
+import scripts.lib.steps.perftest.LoadOptions;
+import scripts.lib.steps.perftest.LoadResult;
+import scripts.lib.steps.perftest.LoadSettings;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.Objective;
+import scripts.lib.steps.perftest.ObjectiveParser;
 
 /**
  * Finds the highest sustainable rate by open-loop steps: records are sent when they are due, however long the answers
@@ -80,11 +92,11 @@ class FindMaxRate implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "OBJECTIVE",
-            converter = PerfTest.ObjectiveParser.class,
+            converter = ObjectiveParser.class,
             description = "A comma-separated list of the SLOs that a rate must meet, such as p99=50ms, avg=10ms, max=1s"
                     + " or failed=0. Latency is measured from when a record is scheduled to be sent until it is"
                     + " acknowledged. With --e2e, you can also limit the end-to-end latency, as in e2e-p99.9=1s.")
-    List<PerfTest.Objective> objectives;
+    List<Objective> objectives;
 
     @Option(
             names = "--step",
@@ -107,7 +119,7 @@ class FindMaxRate implements Callable<Integer> {
     Duration maxDuration;
 
     @Mixin(name = "Load")
-    PerfTest.LoadOptions load = new PerfTest.LoadOptions();
+    LoadOptions load = new LoadOptions();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -143,8 +155,8 @@ class FindMaxRate implements Callable<Integer> {
     record Backlog(double seconds, double records) {}
 
     /** A load: what perf measured, and its backlog over time. */
-    record Loaded(PerfTest.Summary all, List<Backlog> backlog) {
-        PerfTest.Summary steady() {
+    record Loaded(LoadSummary all, List<Backlog> backlog) {
+        LoadSummary steady() {
             return all.withoutWarmup();
         }
 
@@ -230,7 +242,7 @@ class FindMaxRate implements Callable<Integer> {
     }
 
     private String wanted() {
-        return objectives.stream().map(PerfTest.Objective::text).collect(Collectors.joining(", "));
+        return objectives.stream().map(Objective::text).collect(Collectors.joining(", "));
     }
 
     private void print(Answer answer) {
@@ -254,7 +266,7 @@ class FindMaxRate implements Callable<Integer> {
             common.say(
                     "The search gave up after %s%s. Start closer to the expected rate with --from, or allow more time"
                             + " with --max-duration.",
-                    PerfTest.countOf(answer.steps.size(), "step"),
+                    Phrases.countOf(answer.steps.size(), "step"),
                     answer.rate > 0 ? "" : " without finding a sustainable rate");
         } else if (answer.gaveUp && answer.rate == 0) {
             common.say("No rate met %s in the longer confirmation steps. Try again with a longer --step.", wanted());
@@ -300,9 +312,9 @@ class FindMaxRate implements Callable<Integer> {
         if (from <= 0 || duration.toMillis() < 100) {
             throw new Cli.Exit(2, "--from must be greater than 0, and --step must be at least 100ms.");
         }
-        for (PerfTest.Objective objective : objectives) {
+        for (Objective objective : objectives) {
             String option = "--slo " + objective.text();
-            Cli.require(objective.kind() != PerfTest.Kind.E2E || load.e2e, option + " needs --e2e.");
+            Cli.require(objective.kind() != LatencyKind.E2E || load.e2e, option + " needs --e2e.");
             Cli.require(
                     !objective.atLeast(),
                     option + " can't be used, because the rate is what this command searches for. Specify a latency"
@@ -398,17 +410,17 @@ class FindMaxRate implements Callable<Integer> {
 
     /** Returns the 75th percentile of the response time at a low rate. */
     private double probe() throws Exception {
-        return PerfTest.Latencies.ms(load(Math.min(from, 100), PROBE).steady().response(), "p75");
+        return Latencies.ms(load(Math.min(from, 100), PROBE).steady().response(), "p75");
     }
 
     // ---- A step ----
 
     private Step step(double rate, Duration time, double grows) throws Exception {
         Loaded loaded = load(rate, time);
-        PerfTest.Summary steady = loaded.steady();
+        LoadSummary steady = loaded.steady();
         double growth = loaded.growth(time);
         Map<String, Double> values = new LinkedHashMap<>();
-        for (PerfTest.Objective objective : objectives) {
+        for (Objective objective : objectives) {
             double value = objective.value(steady);
             values.put(objective.text(), Double.isFinite(value) ? value : null);
         }
@@ -445,7 +457,7 @@ class FindMaxRate implements Callable<Integer> {
 
     /** Returns how a step missed; null if it held. */
     private String whyMissed(Loaded loaded, double rate, double growth, double grows) {
-        PerfTest.Summary steady = loaded.steady();
+        LoadSummary steady = loaded.steady();
         Optional<String> objective = objectives.stream()
                 .flatMap(wanted -> wanted.missed(steady).stream())
                 .findFirst();
@@ -454,30 +466,29 @@ class FindMaxRate implements Callable<Integer> {
         if (steady.reached() < REACHED * rate) {
             return String.format(Locale.ROOT, "The step reached only %.0f records/s.", steady.recordsPerSec());
         }
-        return loaded.unread() > 0 ? PerfTest.countOf(loaded.unread(), "record") + " couldn't be read back." : null;
+        return loaded.unread() > 0 ? Phrases.countOf(loaded.unread(), "record") + " couldn't be read back." : null;
     }
 
     /** Runs a load. Tests override it. */
     Loaded load(double rate, Duration time) throws Exception {
         List<Backlog> backlog = new ArrayList<>();
-        Consumer<PerfTest.Progress> sampler = progress -> {
+        Consumer<LoadListener.Progress> sampler = progress -> {
             if (progress.share() < 1) {
                 backlog.add(new Backlog(progress.seconds(), progress.backlog()));
             }
         };
         long warmup = (long) (rate * time.toMillis() / 1000 / 5);
-        var pace = new PerfTest.Pace(rate, Long.MAX_VALUE, time, warmup, Optional.empty());
+        var pace = new LoadSettings.Pace(rate, Long.MAX_VALUE, time, warmup, Optional.empty());
 
-        PerfTest.Result result =
-                series.run(connector(), new LoadSeries.Load(pace, Optional.empty(), Map.of()), sampler);
+        LoadResult result = series.run(connector(), new LoadSeries.Load(pace, Optional.empty(), Map.of()), sampler);
         if (result.summary().records() == 0) {
-            throw new Cli.Exit(Cli.ALL_FAILED, "Every send failed (" + PerfTest.Formats.errors(result) + ").");
+            throw new Cli.Exit(Cli.ALL_FAILED, "Every send failed (" + Formats.errors(result) + ").");
         }
         return new Loaded(result.summary(), backlog);
     }
 
     /** Tests substitute a producer with known behavior. */
-    PerfTest.Connector connector() {
-        return new PerfTest.Connector();
+    Connector connector() {
+        return new Connector();
     }
 }

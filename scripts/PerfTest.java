@@ -1,14 +1,17 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
+// This file is yours to copy and change. It runs alone in any directory.
+// A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
+// The formatter notices an edit by this checksum: f36c26c1
+//DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
-//DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//DEPS org.hdrhistogram:HdrHistogram:2.2.2
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
+//DEPS org.hdrhistogram:HdrHistogram:2.2.2
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
 
 package scripts;
@@ -21,7 +24,8 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.management.*;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -36,15 +40,15 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
+import java.util.function.Consumer;
 import java.util.regex.*;
 import java.util.stream.*;
-import javax.net.ssl.*;
-import org.HdrHistogram.*;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.HistogramLogWriter;
+import org.HdrHistogram.WriterReaderPhaser;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
@@ -57,7 +61,8 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.*;
-import org.apache.kafka.common.serialization.*;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -159,53 +164,106 @@ public class PerfTest implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Consumer<String> warnings = output::say;
-        Settings settings = settings(warnings);
+        LoadSettings settings = settings(warnings);
         Clients clients = connect(warnings);
 
-        try (Report report = new Report(clients, settings)) {
-            Result result = new LoadTest(connector, clients, settings, report).measure();
+        try (LoadReport report = new LoadReport(output, measurement, clients, connection.commandConfig, settings)) {
+            LoadResult result = new LoadTest(connector, clients, settings, report).measure();
             return report.conclude(result);
+        }
+    }
+
+    LoadSettings settings(Consumer<String> warnings) throws IOException {
+        Usage.requirePositive("--num-records", numRecords);
+        Usage.refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
+        LoadOptions.checkRateAndTimeout(throughput, connection.timeout);
+        Usage.refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
+        Usage.refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
+
+        long count = numRecords == null ? Long.MAX_VALUE : numRecords;
+        long warmup = measurement.warmupRecords;
+        Usage.refuse(warmup < 0 || warmup >= count, "--warmup-records must be less than --num-records.");
+
+        boolean isLedgerAmbiguous = measurement.ledger != null && load.topic.contains(",");
+        Usage.refuse(isLedgerAmbiguous, "--ledger supports only one topic. Specify a single topic with --topic.");
+        for (Objective slo : measurement.objectives) {
+            Usage.refuse(slo.kind() == LatencyKind.E2E && !load.e2e, "--slo " + slo.text() + " needs --e2e.");
+            boolean lacksRate = slo.kind() == LatencyKind.RESPONSE && throughput < 0;
+            Usage.refuse(lacksRate, "--slo " + slo.text() + " requires a fixed rate. Set one with --throughput.");
+        }
+        if (!load.producer.producerProps.isEmpty() && load.producer.commandProperties.isEmpty()) {
+            warnings.accept("--producer-props is deprecated. Use --command-property instead.");
+        }
+
+        LoadSettings.Recording recording = measurement.toRecording();
+        LoadSettings.Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
+        Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
+        LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
+        return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);
+    }
+
+    Clients connect(Consumer<String> warnings) {
+        connection.commandConfig = load.configFile().orElse(connection.commandConfig);
+        Properties properties = connection.resolve(warnings).properties();
+        load.addProducerProperties(properties);
+        ClientHints.checkSpelling(properties, warnings);
+
+        Clients clients = connection.clientsFor(properties);
+        connection.announceCluster(warnings);
+        return clients;
+    }
+
+    private static Instant parseStartTime(String text) {
+        try {
+            return text.contains("T")
+                    ? OffsetDateTime.parse(text).toInstant()
+                    : ZonedDateTime.now().with(LocalTime.parse(text)).toInstant();
+        } catch (DateTimeException e) {
+            throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
         }
     }
 
     // ---- The engine ----
 
-    private static final double BYTES_PER_MB = 1 << 20;
-    private static final double MICROS_PER_MS = 1_000;
-    private static final long DEFAULT_TRANSACTION_MS = 3_000;
+    /** What a load test sends, how fast it sends, and which files it writes. */
+    public record LoadSettings(Workload workload, Pace pace, Recording recording) {
+        static final long DEFAULT_TRANSACTION_MS = 3_000;
 
-    public record Settings(Workload workload, Pace pace, Recording recording) {}
-
-    /**
-     * @param consumers how many consumers read the records back, or 0 to skip the end-to-end latency
-     * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
-     */
-    public record Workload(List<String> topics, Contents contents, int producers, int consumers, long transactionMs) {
-        /** Returns a workload in which one producer sends records without keys. */
-        public static Workload of(String topic, int recordBytes) {
-            Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
-            Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), List.of(), 0);
-            return new Workload(List.of(topic), contents, 1, 0, DEFAULT_TRANSACTION_MS);
-        }
-    }
-
-    /** The rate, the count and the warm-up are totals across the producers. A negative rate is unlimited. */
-    public record Pace(double recordsPerSecond, long count, Duration duration, long warmup, Optional<Instant> startAt) {
-        /** Twice this duration still fits in a long of nanoseconds. */
-        public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 2);
-    }
-
-    public record Recording(Duration interval, Optional<Path> hdrLog, Optional<Path> ledger) {
-        public static final Recording DEFAULT =
-                new Recording(Duration.ofSeconds(5), Optional.empty(), Optional.empty());
-
-        /** Fails if a run would overwrite a file that perf didn't write. */
-        private void checkFiles() throws IOException {
-            if (hdrLog.isPresent()) {
-                requireReplaceable(hdrLog.get(), "#" + LatencyLog.TITLE, "--hdr-log");
+        /**
+         * @param consumers how many consumers read the records back, or 0 to skip the end-to-end latency
+         * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
+         */
+        public record Workload(
+                List<String> topics, Contents contents, int producers, int consumers, long transactionMs) {
+            /** Returns a workload in which one producer sends records without keys. */
+            public static Workload of(String topic, int recordBytes) {
+                Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
+                Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), List.of(), 0);
+                return new Workload(List.of(topic), contents, 1, 0, DEFAULT_TRANSACTION_MS);
             }
-            if (ledger.isPresent()) {
-                requireReplaceable(ledger.get(), Ledger.BEGINNING, "--ledger");
+        }
+
+        public record Contents(Generator keys, Generator values, List<Header> headers, long seed) {}
+
+        /** The rate, the count and the warm-up are totals across the producers. A negative rate is unlimited. */
+        public record Pace(
+                double recordsPerSecond, long count, Duration duration, long warmup, Optional<Instant> startAt) {
+            /** Twice this duration still fits in a long of nanoseconds. */
+            public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 2);
+        }
+
+        public record Recording(Duration interval, Optional<Path> hdrLog, Optional<Path> ledger) {
+            public static final Recording DEFAULT =
+                    new Recording(Duration.ofSeconds(5), Optional.empty(), Optional.empty());
+
+            /** Fails if a run would overwrite a file that perf didn't write. */
+            void checkFiles() throws IOException {
+                if (hdrLog.isPresent()) {
+                    ResultFiles.requireReplaceable(hdrLog.get(), "#" + LatencyLog.TITLE, "--hdr-log");
+                }
+                if (ledger.isPresent()) {
+                    ResultFiles.requireReplaceable(ledger.get(), RangeLedger.BEGINNING, "--ledger");
+                }
             }
         }
     }
@@ -230,10 +288,10 @@ public class PerfTest implements Callable<Integer> {
 
         private final Connector connector;
         private final Clients clients;
-        private final Workload workload;
-        private final Pace pace;
-        private final Recording recording;
-        private final Listener listener;
+        private final LoadSettings.Workload workload;
+        private final LoadSettings.Pace pace;
+        private final LoadSettings.Recording recording;
+        private final LoadListener listener;
         private final boolean isPaced;
         private final boolean isTransactional;
 
@@ -247,7 +305,7 @@ public class PerfTest implements Callable<Integer> {
         private final LatencyLog log = new LatencyLog();
         private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
         private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
-        private Optional<Ledger> ledger = Optional.empty();
+        private Optional<RangeLedger> ledger = Optional.empty();
         private Duration maxDeliveryTime;
 
         private volatile Schedule schedule;
@@ -258,24 +316,24 @@ public class PerfTest implements Callable<Integer> {
         /** As in Apache's tool, the run ends when the last producer has committed and closed. */
         private volatile long endNanos;
 
-        public LoadTest(Connector connector, Clients clients, Settings settings, Listener listener) {
+        public LoadTest(Connector connector, Clients clients, LoadSettings settings, LoadListener listener) {
             this.connector = connector;
             this.clients = clients;
             this.listener = listener;
-            workload = settings.workload;
-            pace = settings.pace;
-            recording = settings.recording;
-            isPaced = pace.recordsPerSecond > 0;
+            workload = settings.workload();
+            pace = settings.pace();
+            recording = settings.recording();
+            isPaced = pace.recordsPerSecond() > 0;
             isTransactional = clients.properties().containsKey("transactional.id");
-            sending = new CountDownLatch(workload.producers);
-            meter = new Meter(pace.warmup, log);
-            failures = meter.newTallies(Kind.FAILED, Kind.UNANSWERED);
+            sending = new CountDownLatch(workload.producers());
+            meter = new Meter(pace.warmup(), log);
+            failures = meter.newTallies(LatencyKind.FAILED, LatencyKind.UNANSWERED);
         }
 
         /** After an interrupt, this returns the measurements so far. */
-        public Result measure() throws Exception {
+        public LoadResult measure() throws Exception {
             long startMs = prepare();
-            GcPauses pausesBefore = GcPauses.since(GcPauses.NONE);
+            LoadResult.GcPauses pausesBefore = LoadResult.GcPauses.since(LoadResult.GcPauses.NONE);
             try {
                 Stream.concat(senders.stream(), readers.stream()).forEach(this::start);
                 threads.shutdown();
@@ -286,7 +344,7 @@ public class PerfTest implements Callable<Integer> {
                 threads.shutdownNow();
             }
 
-            Result result = finish(startMs, GcPauses.since(pausesBefore));
+            LoadResult result = finish(startMs, LoadResult.GcPauses.since(pausesBefore));
             if (failure != null) {
                 throw new ExecutionException(failure);
             }
@@ -297,22 +355,24 @@ public class PerfTest implements Callable<Integer> {
         /** One of N producers. It sends every Nth record when that record is due. */
         private final class Sender implements Worker {
             private final Producer<byte[], byte[]> producer;
-            private final String[] topics = workload.topics.toArray(String[]::new);
-            private final Contents contents = workload.contents;
-            private final boolean isReadBack = workload.consumers > 0;
+            private final String[] topics = workload.topics().toArray(String[]::new);
+            private final LoadSettings.Contents contents = workload.contents();
+            private final boolean isReadBack = workload.consumers() > 0;
             private final SplittableRandom random;
 
-            private final Meter.Tallies tallies =
-                    isPaced ? meter.newTallies(Kind.SERVICE, Kind.RESPONSE) : meter.newTallies(Kind.SERVICE);
-            private final Meter.Tallies commits = isTransactional ? meter.newTallies(Kind.COMMIT) : null;
-            private final Ledger.Part ledgerPart = ledger.map(Ledger::part).orElse(null);
+            private final Meter.Tallies tallies = isPaced
+                    ? meter.newTallies(LatencyKind.SERVICE, LatencyKind.RESPONSE)
+                    : meter.newTallies(LatencyKind.SERVICE);
+            private final Meter.Tallies commits = isTransactional ? meter.newTallies(LatencyKind.COMMIT) : null;
+            private final RangeLedger.Part ledgerPart =
+                    ledger.map(RangeLedger::part).orElse(null);
             private final BitSet acknowledged = new BitSet();
             private long next;
 
             Sender(Producer<byte[], byte[]> producer, int firstIndex) {
                 this.producer = producer;
                 next = firstIndex;
-                random = new SplittableRandom(contents.seed + firstIndex);
+                random = new SplittableRandom(contents.seed() + firstIndex);
             }
 
             @Override
@@ -323,8 +383,8 @@ public class PerfTest implements Callable<Integer> {
                 long commitNanos = 0;
 
                 while (next < end) {
-                    byte[] key = contents.keys.generate(next, random);
-                    byte[] value = contents.values.generate(next, random);
+                    byte[] key = contents.keys().generate(next, random);
+                    byte[] value = contents.values().generate(next, random);
                     long dueNanos = plan.dueNanos(next);
                     long nowNanos = sleepUntil(dueNanos);
                     if (plan.isOver(nowNanos)) {
@@ -334,12 +394,12 @@ public class PerfTest implements Callable<Integer> {
                         producer.beginTransaction();
                         isInTransaction = true;
                         nowNanos = System.nanoTime();
-                        commitNanos = nowNanos + MILLISECONDS.toNanos(workload.transactionMs);
+                        commitNanos = nowNanos + MILLISECONDS.toNanos(workload.transactionMs());
                     }
 
                     TimedRecord record = new TimedRecord(key, value, next, isPaced ? dueNanos : nowNanos, nowNanos);
                     producer.send(record, record);
-                    next += workload.producers;
+                    next += workload.producers();
 
                     if (isInTransaction && nowNanos - commitNanos >= 0) {
                         commit();
@@ -391,12 +451,12 @@ public class PerfTest implements Callable<Integer> {
 
             private List<Header> headersFor(long index, long dueNanos) {
                 if (!isReadBack) {
-                    return contents.headers;
+                    return contents.headers();
                 }
 
                 ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
                 identity.putLong(runId).putLong(index).putLong(dueNanos);
-                List<Header> headers = new ArrayList<>(contents.headers);
+                List<Header> headers = new ArrayList<>(contents.headers());
                 headers.add(new RecordHeader(IDENTITY_HEADER, identity.array()));
                 return headers;
             }
@@ -407,7 +467,7 @@ public class PerfTest implements Callable<Integer> {
                 if (ledgerPart != null) {
                     ledgerPart.committed();
                 }
-                commits.of(next - workload.producers).record(Kind.COMMIT, System.nanoTime() - startNanos, 1);
+                commits.of(next - workload.producers()).record(LatencyKind.COMMIT, System.nanoTime() - startNanos, 1);
             }
 
             /** Returns the current time, which saves the caller a second reading of the clock. */
@@ -438,12 +498,13 @@ public class PerfTest implements Callable<Integer> {
             /** Records that were due but never sent have waited too. There may be millions, so they go in steps. */
             private void recordUnsent(Schedule plan, long nowNanos) {
                 long end = plan.dueWithin(plan.lengthNanos);
-                int stride = workload.producers;
+                int stride = workload.producers();
                 long step = Math.max(1, (end - next) / stride / MAX_UNSENT_STEPS);
                 while (next < end) {
-                    long phaseEnd = next < pace.warmup ? Math.min(pace.warmup, end) : end;
+                    long phaseEnd = next < pace.warmup() ? Math.min(pace.warmup(), end) : end;
                     long count = Math.min(step, (phaseEnd - next - 1) / stride + 1);
-                    tallies.of(next).record(Kind.RESPONSE, nowNanos - plan.dueNanos(next + count / 2 * stride), count);
+                    tallies.of(next)
+                            .record(LatencyKind.RESPONSE, nowNanos - plan.dueNanos(next + count / 2 * stride), count);
                     next += count * stride;
                 }
             }
@@ -455,14 +516,14 @@ public class PerfTest implements Callable<Integer> {
             if (isInterrupted) {
                 // Our own close aborted this send. Its wait counts, because it may be the reason for the interrupt.
                 record.tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
-                failures.of(record.index).record(Kind.UNANSWERED, waitedNanos, 1);
+                failures.of(record.index).record(LatencyKind.UNANSWERED, waitedNanos, 1);
                 return;
             }
 
             hasSendFailed |= !(error instanceof BufferExhaustedException);
-            failures.of(record.index).record(Kind.FAILED, waitedNanos, 1);
+            failures.of(record.index).record(LatencyKind.FAILED, waitedNanos, 1);
             String type = error.getClass().getSimpleName();
-            if (errors.merge(error instanceof TimeoutException ? Result.TIMEOUT : type, 1L, Long::sum) == 1) {
+            if (errors.merge(error instanceof TimeoutException ? LoadResult.TIMEOUT : type, 1L, Long::sum) == 1) {
                 listener.onNewError(error, Duration.ofNanos(waitedNanos));
             }
         }
@@ -470,7 +531,7 @@ public class PerfTest implements Callable<Integer> {
         /** A consumer that reads this run's records back, to measure the end-to-end latency. */
         private final class Reader implements Worker {
             private final org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer;
-            private final Meter.Tallies tallies = meter.newTallies(Kind.E2E);
+            private final Meter.Tallies tallies = meter.newTallies(LatencyKind.E2E);
             private final BitSet seen = new BitSet();
             private volatile long records;
             private volatile long bytes;
@@ -486,14 +547,15 @@ public class PerfTest implements Callable<Integer> {
 
             /** Seeking is lazy, so this asks for the positions before any record is sent. */
             void seekToEnd(int readerIndex) {
-                List<TopicPartition> all = workload.topics.stream()
+                List<TopicPartition> all = workload.topics().stream()
                         .flatMap(topic -> consumer.partitionsFor(topic).stream())
                         .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
                         .toList();
-                boolean hasTooMany = workload.consumers > Math.max(1, all.size());
-                refuse(hasTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
+                boolean hasTooMany = workload.consumers() > Math.max(1, all.size());
+                Usage.refuse(
+                        hasTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
 
-                IntStream own = IntStream.range(0, all.size()).filter(i -> i % workload.consumers == readerIndex);
+                IntStream own = IntStream.range(0, all.size()).filter(i -> i % workload.consumers() == readerIndex);
                 consumer.assign(own.mapToObj(all::get).toList());
                 consumer.seekToEnd(consumer.assignment());
                 consumer.assignment().forEach(consumer::position);
@@ -526,7 +588,7 @@ public class PerfTest implements Callable<Integer> {
                     duplicates++;
                 } else {
                     seen.set(index);
-                    tallies.of(index).record(Kind.E2E, nowNanos - identity.getLong(), 1);
+                    tallies.of(index).record(LatencyKind.E2E, nowNanos - identity.getLong(), 1);
                     bytes += record.value().length;
                     records++;
                     lastReadNanos = nowNanos;
@@ -553,28 +615,32 @@ public class PerfTest implements Callable<Integer> {
                 connect();
                 maxDeliveryTime =
                         ClientHints.maxDeliveryTime(clients.properties()).plus(CLOSE_TIMEOUT);
-                if (pace.startAt.isPresent()) {
-                    awaitStart(pace.startAt.get());
+                if (pace.startAt().isPresent()) {
+                    awaitStart(pace.startAt().get());
                 }
 
                 // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
-                ledger.ifPresent(Ledger::checkpoint);
+                ledger.ifPresent(RangeLedger::checkpoint);
 
                 // The time that the threads need to start must not count as latency.
                 long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
-                long leadMs = pace.startAt
+                long leadMs = pace.startAt()
                         .map(start -> Math.max(0, start.toEpochMilli() - System.currentTimeMillis()))
                         .orElse(threadStartMs);
                 long startNanos = System.nanoTime() + MILLISECONDS.toNanos(leadMs);
                 long startMs = System.currentTimeMillis() + leadMs;
 
                 // The readers keep the records' indexes in a BitSet.
-                long count = readers.isEmpty() ? pace.count : Math.min(pace.count, Integer.MAX_VALUE);
-                schedule = new Schedule(startNanos, pace.recordsPerSecond, count, pace.duration.toNanos());
+                long count = readers.isEmpty() ? pace.count() : Math.min(pace.count(), Integer.MAX_VALUE);
+                schedule = new Schedule(
+                        startNanos,
+                        pace.recordsPerSecond(),
+                        count,
+                        pace.duration().toNanos());
                 meter.begin(startNanos);
                 listener.onStart();
-                if (recording.hdrLog.isPresent()) {
-                    log.open(recording.hdrLog.get(), startMs);
+                if (recording.hdrLog().isPresent()) {
+                    log.open(recording.hdrLog().get(), startMs);
                 }
                 return startMs;
             } catch (Exception e) {
@@ -589,11 +655,11 @@ public class PerfTest implements Callable<Integer> {
         private void connect() throws Exception {
             recording.checkFiles();
             String topicId =
-                    connector.checkTopics(clients, workload.topics, listener).orElse(null);
-            String topic = workload.topics.get(0);
-            ledger = recording.ledger.map(file -> new Ledger(file, runId, topic, topicId, clients.properties()));
+                    connector.checkTopics(clients, workload.topics(), listener).orElse(null);
+            String topic = workload.topics().get(0);
+            ledger = recording.ledger().map(file -> new RangeLedger(file, runId, topic, topicId, clients.properties()));
 
-            for (int i = 0; i < workload.producers; i++) {
+            for (int i = 0; i < workload.producers(); i++) {
                 String suffix = i == 0 ? "" : "-" + (i + 1);
                 String clientId = clients.properties().getProperty("client.id", "perf-producer-client");
                 Properties config = clients.propertiesWith(Map.of("client.id", clientId + suffix));
@@ -601,12 +667,12 @@ public class PerfTest implements Callable<Integer> {
 
                 Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
                 senders.add(new Sender(producer, i));
-                workload.topics.forEach(producer::partitionsFor);
+                workload.topics().forEach(producer::partitionsFor);
                 if (isTransactional) {
                     producer.initTransactions();
                 }
             }
-            for (int i = 0; i < workload.consumers; i++) {
+            for (int i = 0; i < workload.consumers(); i++) {
                 readers.add(new Reader());
                 readers.get(i).seekToEnd(i);
             }
@@ -616,7 +682,7 @@ public class PerfTest implements Callable<Integer> {
         private void awaitStart(Instant start) throws InterruptedException {
             // A machine that started late would silently reduce the combined load.
             long waitMs = Duration.between(Instant.now(), start).toMillis();
-            refuse(waitMs < 0, "--start-at " + start + " passed while perf was connecting. Choose a later time.");
+            Usage.refuse(waitMs < 0, "--start-at " + start + " passed while perf was connecting. Choose a later time.");
 
             listener.onWaiting(start);
             Thread.sleep(Math.max(0, waitMs - WAKE_UP_MARGIN_MS));
@@ -646,20 +712,21 @@ public class PerfTest implements Callable<Integer> {
                     giveUpIfOverdue(Duration.ofNanos(nowNanos - schedule.startNanos));
                 }
 
-                ledger.ifPresent(Ledger::collect);
-                if (nowNanos - meter.intervalStartNanos >= recording.interval.toNanos()) {
+                ledger.ifPresent(RangeLedger::collect);
+                if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                     listener.onInterval(meter.endInterval());
                     // A failure doesn't matter yet, because the disk may have room again at the end.
-                    ledger.ifPresent(file -> tryWriting(file::checkpoint));
+                    ledger.ifPresent(file -> ResultFiles.tryWriting(file::checkpoint));
                 }
             }
         }
 
         /** Without a producer ID, the client keeps its records forever, and rejects only those that don't fit. */
         private void giveUpIfOverdue(Duration elapsed) throws InterruptedException {
-            boolean isScheduled = !pace.duration.equals(Pace.FOREVER) && elapsed.compareTo(pace.duration) < 0;
+            boolean isScheduled =
+                    !pace.duration().equals(LoadSettings.Pace.FOREVER) && elapsed.compareTo(pace.duration()) < 0;
             if (!isScheduled && !isInterrupted && elapsed.compareTo(maxDeliveryTime) > 0) {
-                String cause = StallDiagnosis.explain(clients, workload.topics, Optional.empty());
+                String cause = StallDiagnosis.explain(clients, workload.topics(), Optional.empty());
                 stop();
                 failure = new Exit(ALL_FAILED, "No record was acknowledged in " + elapsed.toSeconds() + " s. " + cause);
             }
@@ -676,8 +743,8 @@ public class PerfTest implements Callable<Integer> {
             }
 
             long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
-            double share = Math.max((double) finished / pace.count, (double) elapsedNanos / schedule.lengthNanos);
-            listener.onProgress(new Progress(elapsedNanos / 1e9, share, finished, due - done));
+            double share = Math.max((double) finished / pace.count(), (double) elapsedNanos / schedule.lengthNanos);
+            listener.onProgress(new LoadListener.Progress(elapsedNanos / 1e9, share, finished, due - done));
         }
 
         /** The schedule is cut short, so that only the records that were due by now count as unsent. */
@@ -689,30 +756,31 @@ public class PerfTest implements Callable<Integer> {
             threads.awaitTermination(STOP_TIMEOUT.toMillis(), MILLISECONDS);
         }
 
-        private Result finish(long startMs, GcPauses pauses) {
-            Interval remainder = meter.endInterval();
-            if (remainder.summary.latencies.hasValues()) {
+        private LoadResult finish(long startMs, LoadResult.GcPauses pauses) {
+            LoadSummary.Interval remainder = meter.endInterval();
+            if (remainder.summary().latencies().hasValues()) {
                 listener.onRemainder(remainder);
             }
-            Summary summary = meter.summarize(endNanos, readers.isEmpty() ? null : readBack(), isInterrupted);
+            LoadSummary summary = meter.summarize(endNanos, readers.isEmpty() ? null : readBack(), isInterrupted);
 
             // The records' timestamps come from the wall clock, which may have been set back during the run.
-            long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds * 1000) + 1);
-            var end = new Ledger.End(summary.failed(), summary.latencies.count(Kind.UNANSWERED), untilMs);
+            long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds() * 1000) + 1);
+            var end = new RangeLedger.End(summary.failed(), summary.latencies().count(LatencyKind.UNANSWERED), untilMs);
             List<String> fileErrors = new ArrayList<>();
-            ledger.flatMap(file ->
-                            tryWriting(threads.isTerminated() ? () -> file.finish(end) : () -> file.checkpoint()))
+            ledger.flatMap(file -> ResultFiles.tryWriting(
+                            threads.isTerminated() ? () -> file.finish(end) : () -> file.checkpoint()))
                     .ifPresent(error -> fileErrors.add(error));
             log.close().ifPresent(fileErrors::add);
-            return new Result(summary, errors, metrics, pauses, fileErrors);
+            return new LoadResult(summary, errors, metrics, pauses, fileErrors);
         }
 
-        private ReadBack readBack() {
+        private LoadSummary.ReadBack readBack() {
             long lastNanos = readers.stream().mapToLong(r -> r.lastReadNanos).reduce(0, Math::max);
             double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
             long records = sumOfReaders(r -> r.records);
-            double mbPerSec = sumOfReaders(r -> r.bytes) / BYTES_PER_MB / seconds;
-            return new ReadBack(records, records / seconds, mbPerSec, countUnread(), sumOfReaders(r -> r.duplicates));
+            double mbPerSec = sumOfReaders(r -> r.bytes) / LoadSummary.BYTES_PER_MB / seconds;
+            return new LoadSummary.ReadBack(
+                    records, records / seconds, mbPerSec, countUnread(), sumOfReaders(r -> r.duplicates));
         }
 
         private int countUnread() {
@@ -725,21 +793,21 @@ public class PerfTest implements Callable<Integer> {
         private long sumOfReaders(ToLongFunction<Reader> figure) {
             return readers.stream().mapToLong(figure).sum();
         }
-    }
 
-    /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
-    private record Schedule(long startNanos, double rate, long count, long lengthNanos) {
-        long dueNanos(long index) {
-            return rate > 0 ? startNanos + (long) (index * 1e9 / rate) : startNanos;
-        }
+        /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
+        private record Schedule(long startNanos, double rate, long count, long lengthNanos) {
+            long dueNanos(long index) {
+                return rate > 0 ? startNanos + (long) (index * 1e9 / rate) : startNanos;
+            }
 
-        long dueWithin(long elapsedNanos) {
-            return rate > 0 ? (long) Math.min(count, Math.ceil(elapsedNanos * rate / 1e9)) : count;
-        }
+            long dueWithin(long elapsedNanos) {
+                return rate > 0 ? (long) Math.min(count, Math.ceil(elapsedNanos * rate / 1e9)) : count;
+            }
 
-        /** A record that was due in time is sent even after a stall, but only until twice the planned length. */
-        boolean isOver(long nowNanos) {
-            return nowNanos - startNanos >= (rate > 0 ? 2 * lengthNanos : lengthNanos);
+            /** A record that was due in time is sent even after a stall, but only until twice the planned length. */
+            boolean isOver(long nowNanos) {
+                return nowNanos - startNanos >= (rate > 0 ? 2 * lengthNanos : lengthNanos);
+            }
         }
     }
 
@@ -755,7 +823,8 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */
-        public Optional<String> checkTopics(Clients clients, List<String> topics, Listener listener) throws Exception {
+        public Optional<String> checkTopics(Clients clients, List<String> topics, LoadListener listener)
+                throws Exception {
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 Optional<String> id = Optional.empty();
                 for (String topic : topics) {
@@ -765,12 +834,13 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        private static Optional<String> checkTopic(Admin admin, String topic, Listener listener) throws Exception {
+        private static Optional<String> checkTopic(Admin admin, String topic, LoadListener listener) throws Exception {
             try {
                 var found = admin.describeTopics(List.of(topic)).allTopicNames().get();
                 return Optional.of(found.get(topic).topicId().toString());
             } catch (ExecutionException e) {
-                refuse(e.getCause() instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
+                Usage.refuse(
+                        e.getCause() instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
                 if (e.getCause() instanceof AuthorizationException) {
                     // The principal may still be allowed to write.
                     return Optional.empty();
@@ -798,7 +868,8 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    public interface Listener {
+    /** Receives the progress of a load test. */
+    public interface LoadListener {
         /** The brokers will create the topic. */
         default void onMissingTopic(String topic) {}
 
@@ -814,18 +885,21 @@ public class PerfTest implements Callable<Integer> {
         default void onNewError(Exception error, Duration waited) {}
 
         /** @throws InterruptedException to end the run early */
-        default void onInterval(Interval interval) throws InterruptedException {}
+        default void onInterval(LoadSummary.Interval interval) throws InterruptedException {}
 
         /** Receives the time after the last full interval. */
-        default void onRemainder(Interval interval) {}
+        default void onRemainder(LoadSummary.Interval interval) {}
 
-        default void onEnd(Result result) {}
+        default void onEnd(LoadResult result) {}
+
+        /** The backlog counts the records that are due, but have no outcome or haven't been read back. */
+        public record Progress(double seconds, double share, long finished, long backlog) {}
     }
 
     // ---- The engine: measuring ----
 
     /** The kinds of latency. */
-    public enum Kind {
+    public enum LatencyKind {
         /** From send() to the acknowledgement. */
         SERVICE,
         /** From the time at which the record was due to the acknowledgement. */
@@ -847,13 +921,13 @@ public class PerfTest implements Callable<Integer> {
      * SingleWriterRecorder, but swaps the bytes together with the latencies, so that both describe the same records.
      */
     public static final class Tally {
-        private final Kind[] kinds;
+        private final LatencyKind[] kinds;
         private final WriterReaderPhaser phaser = new WriterReaderPhaser();
-        private final AtomicLong records = new AtomicLong();
+        final AtomicLong records = new AtomicLong();
         private volatile Sample current;
-        private volatile long firstSendNanos = Long.MAX_VALUE;
+        volatile long firstSendNanos = Long.MAX_VALUE;
 
-        public Tally(Kind... kinds) {
+        public Tally(LatencyKind... kinds) {
             this.kinds = kinds;
             current = new Sample(kinds);
         }
@@ -867,20 +941,20 @@ public class PerfTest implements Callable<Integer> {
         void recordSend(long nowNanos, long sentNanos, long dueNanos, int bytes) {
             long phase = phaser.writerCriticalSectionEnter();
             Sample sample = current;
-            sample.latencies.record(Kind.SERVICE, nowNanos - sentNanos, 1);
-            sample.latencies.record(Kind.RESPONSE, nowNanos - dueNanos, 1);
+            sample.latencies.record(LatencyKind.SERVICE, nowNanos - sentNanos, 1);
+            sample.latencies.record(LatencyKind.RESPONSE, nowNanos - dueNanos, 1);
             sample.bytes += bytes;
             phaser.writerCriticalSectionExit(phase);
         }
 
-        void record(Kind kind, long nanos, long count) {
+        void record(LatencyKind kind, long nanos, long count) {
             long phase = phaser.writerCriticalSectionEnter();
             current.latencies.record(kind, nanos, count);
             phaser.writerCriticalSectionExit(phase);
         }
 
         /** Starts a new sample, and returns the old one as soon as the writer has left it. */
-        private Sample take() {
+        Sample take() {
             Sample taken = current;
             current = new Sample(kinds);
             phaser.readerLock();
@@ -888,52 +962,54 @@ public class PerfTest implements Callable<Integer> {
             phaser.readerUnlock();
             return taken;
         }
-    }
 
-    private static final class Sample {
-        final Latencies latencies;
-        long bytes;
+        static final class Sample {
+            final Latencies latencies;
+            long bytes;
 
-        Sample(Kind... kinds) {
-            latencies = new Latencies(kinds);
-        }
+            Sample(LatencyKind... kinds) {
+                latencies = new Latencies(kinds);
+            }
 
-        void add(Sample other) {
-            other.latencies.forEach(latencies::add);
-            bytes += other.bytes;
+            void add(Sample other) {
+                other.latencies.forEach(latencies::add);
+                bytes += other.bytes;
+            }
         }
     }
 
     /** A histogram of microseconds for each kind of latency that is measured. */
-    public static final class Latencies extends EnumMap<Kind, Histogram> {
+    public static final class Latencies extends EnumMap<LatencyKind, Histogram> {
+        static final double MICROS_PER_MS = 1_000;
+
         private static final long HIGHEST_US = HOURS.toMicros(1);
         private static final int SIGNIFICANT_DIGITS = 3;
 
-        Latencies(Kind... kinds) {
-            super(Kind.class);
-            for (Kind kind : kinds) {
+        public Latencies(LatencyKind... kinds) {
+            super(LatencyKind.class);
+            for (LatencyKind kind : kinds) {
                 histogram(kind);
             }
         }
 
-        private Histogram histogram(Kind kind) {
+        private Histogram histogram(LatencyKind kind) {
             return computeIfAbsent(kind, absent -> new Histogram(1, HIGHEST_US, SIGNIFICANT_DIGITS));
         }
 
-        private void record(Kind kind, long nanos, long count) {
+        void record(LatencyKind kind, long nanos, long count) {
             Histogram us = get(kind);
             if (us != null) {
                 us.recordValueWithCount(Math.min(Math.max(nanos, 0) / 1000, HIGHEST_US), count);
             }
         }
 
-        void add(Kind kind, Histogram us) {
+        public void add(LatencyKind kind, Histogram us) {
             if (us.getTotalCount() > 0) {
                 histogram(kind).add(us);
             }
         }
 
-        long count(Kind kind) {
+        long count(LatencyKind kind) {
             return containsKey(kind) ? get(kind).getTotalCount() : 0;
         }
 
@@ -952,7 +1028,7 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /** Adds up the tallies of all threads, for each interval and for the whole run. */
-    private static final class Meter {
+    static final class Meter {
         /** A record belongs to the warm-up by its index, however late it is acknowledged. */
         record Tallies(long warmupRecords, Tally warmup, Tally steady) {
             Tally of(long index) {
@@ -963,17 +1039,17 @@ public class PerfTest implements Callable<Integer> {
         private final long warmupRecords;
         private final LatencyLog log;
         private final List<Tallies> threads = new ArrayList<>();
-        private final Sample total = new Sample(Kind.SERVICE);
-        private final Sample steadyTotal = new Sample(Kind.SERVICE);
+        private final Tally.Sample total = new Tally.Sample(LatencyKind.SERVICE);
+        private final Tally.Sample steadyTotal = new Tally.Sample(LatencyKind.SERVICE);
         private long startNanos;
-        private long intervalStartNanos;
+        long intervalStartNanos;
 
         Meter(long warmupRecords, LatencyLog log) {
             this.warmupRecords = warmupRecords;
             this.log = log;
         }
 
-        Tallies newTallies(Kind... kinds) {
+        Tallies newTallies(LatencyKind... kinds) {
             Tallies tallies = new Tallies(warmupRecords, new Tally(kinds), new Tally(kinds));
             threads.add(tallies);
             return tallies;
@@ -990,9 +1066,9 @@ public class PerfTest implements Callable<Integer> {
                     .sum();
         }
 
-        Interval endInterval() {
-            Sample sample = new Sample(Kind.SERVICE);
-            Sample warmup = new Sample();
+        LoadSummary.Interval endInterval() {
+            Tally.Sample sample = new Tally.Sample(LatencyKind.SERVICE);
+            Tally.Sample warmup = new Tally.Sample();
             long nowNanos = System.nanoTime();
             for (Tallies tallies : threads) {
                 sample.add(tallies.steady.take());
@@ -1007,24 +1083,25 @@ public class PerfTest implements Callable<Integer> {
             double seconds = (nowNanos - intervalStartNanos) / 1e9;
             intervalStartNanos = nowNanos;
             boolean isSteady = steadyTotal.latencies.hasValues() && !warmup.latencies.hasValues();
-            return new Interval(new Summary(seconds, sample.bytes, sample.latencies, null, false, null), isSteady);
+            return new LoadSummary.Interval(
+                    new LoadSummary(seconds, sample.bytes, sample.latencies, null, false, null), isSteady);
         }
 
-        Summary summarize(long endNanos, ReadBack read, boolean isInterrupted) {
-            Summary steady = null;
+        LoadSummary summarize(long endNanos, LoadSummary.ReadBack read, boolean isInterrupted) {
+            LoadSummary steady = null;
             if (warmupRecords > 0) {
                 LongStream firstSends = threads.stream().mapToLong(tallies -> tallies.steady.firstSendNanos);
                 double seconds = (endNanos - firstSends.reduce(endNanos, Math::min)) / 1e9;
-                steady = new Summary(seconds, steadyTotal.bytes, steadyTotal.latencies, null, isInterrupted, null);
+                steady = new LoadSummary(seconds, steadyTotal.bytes, steadyTotal.latencies, null, isInterrupted, null);
             }
             double seconds = (endNanos - startNanos) / 1e9;
-            return new Summary(seconds, total.bytes, total.latencies, read, isInterrupted, steady);
+            return new LoadSummary(seconds, total.bytes, total.latencies, read, isInterrupted, steady);
         }
     }
 
     /** Detects that records are waiting, and that none has had an outcome for a while. */
     static final class Silence {
-        private static final long LIMIT_NANOS = SECONDS.toNanos(5);
+        static final long LIMIT_NANOS = SECONDS.toNanos(5);
 
         private long finishedBefore = -1;
         private long deadlineNanos;
@@ -1044,70 +1121,64 @@ public class PerfTest implements Callable<Integer> {
 
     // ---- The engine: results ----
 
-    /** The backlog counts the records that are due, but have no outcome or haven't been read back. */
-    public record Progress(double seconds, double share, long finished, long backlog) {}
-
-    public record Interval(Summary summary, boolean isSteady) {}
-
-    /** A record is missing if it was acknowledged, but wasn't read within the timeout. */
-    public record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
-
-    /** The errors count the failed sends by type. The file errors explain which files are incomplete. */
-    public record Result(
-            Summary summary,
+    /** The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are incomplete. */
+    public record LoadResult(
+            LoadSummary summary,
             Map<String, Long> errors,
             Map<MetricName, Metric> metrics,
             GcPauses pauses,
             List<String> fileErrors) {
         static final String TIMEOUT = "an acknowledgement timeout";
-    }
 
-    /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
-    public record GcPauses(long count, long ms) {
-        static final GcPauses NONE = new GcPauses(0, 0);
+        /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
+        public record GcPauses(long count, long ms) {
+            static final GcPauses NONE = new GcPauses(0, 0);
 
-        static GcPauses since(GcPauses earlier) {
-            long count = 0;
-            long ms = 0;
-            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-                if (!collector.getName().matches(".*(Cycles|Concurrent).*")) {
-                    count += collector.getCollectionCount();
-                    ms += collector.getCollectionTime();
+            static GcPauses since(GcPauses earlier) {
+                long count = 0;
+                long ms = 0;
+                for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+                    if (!collector.getName().matches(".*(Cycles|Concurrent).*")) {
+                        count += collector.getCollectionCount();
+                        ms += collector.getCollectionTime();
+                    }
                 }
+                return new GcPauses(count - earlier.count, ms - earlier.ms);
             }
-            return new GcPauses(count - earlier.count, ms - earlier.ms);
         }
     }
 
     /** A run or a part of one. Without consumers, {@code read} is null. Without a warm-up, {@code steady} is. */
-    public record Summary(
-            double seconds, long bytes, Latencies latencies, ReadBack read, boolean interrupted, Summary steady) {
+    public record LoadSummary(
+            double seconds, long bytes, Latencies latencies, ReadBack read, boolean interrupted, LoadSummary steady) {
+        static final double BYTES_PER_MB = 1 << 20;
+
         private static final double MIN_SECONDS = 1e-9;
         private static final double RATE_TOLERANCE = 0.02;
         private static final double CLOSING_SECONDS = 0.2;
 
-        public Summary {
+        public LoadSummary {
             seconds = Math.max(seconds, MIN_SECONDS);
         }
 
         Histogram service() {
-            return latencies.get(Kind.SERVICE);
+            return latencies.get(LatencyKind.SERVICE);
         }
 
         /** At an unlimited rate, every record is due at once, so this falls back to the service time. */
         public Histogram response() {
-            return latencies.getOrDefault(Kind.RESPONSE, service());
+            return latencies.getOrDefault(LatencyKind.RESPONSE, service());
         }
 
         public long failed() {
-            return latencies.count(Kind.FAILED);
+            return latencies.count(LatencyKind.FAILED);
         }
 
         public long records() {
-            return service().getTotalCount() - latencies.count(Kind.UNANSWERED);
+            return service().getTotalCount() - latencies.count(LatencyKind.UNANSWERED);
         }
 
-        Summary withoutWarmup() {
+        public LoadSummary withoutWarmup() {
             return steady == null ? this : steady;
         }
 
@@ -1120,23 +1191,28 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Returns the rate without the wait for the last response, because that wait delays no other record. */
-        double reached() {
+        public double reached() {
             return records() / Math.max(MIN_SECONDS, seconds - Latencies.ms(service(), "p10") / 1000);
         }
 
         /** A short run is allowed the time that one late response and closing the producer can take. */
-        boolean reached(double rate) {
+        public boolean reached(double rate) {
             double plannedSeconds = records() / rate;
             return records() / reached() <= plannedSeconds + Math.max(RATE_TOLERANCE * plannedSeconds, CLOSING_SECONDS);
         }
+
+        public record Interval(LoadSummary summary, boolean isSteady) {}
+
+        /** A record is missing if it was acknowledged, but wasn't read within the timeout. */
+        public record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
     }
 
-    /** An SLO, such as p99=50ms or throughput=9000. If the kind is null, a latency is {@link Summary#response}. */
-    record Objective(String text, Kind kind, String figure, double limit) {
+    /** An SLO, such as p99=50ms or throughput=9000. If the kind is null, a latency is {@link LoadSummary#response}. */
+    public record Objective(String text, LatencyKind kind, String figure, double limit) {
         private static final double ROUNDING_ERROR = 1e-9;
 
         /** Returns latencies in milliseconds, or NaN if the run didn't measure the latency. */
-        double value(Summary run) {
+        public double value(LoadSummary run) {
             return switch (figure) {
                 case "throughput" -> run.recordsPerSec();
                 case "mb" -> run.mbPerSec();
@@ -1145,11 +1221,11 @@ public class PerfTest implements Callable<Integer> {
             };
         }
 
-        private double latencyMs(Summary run) {
-            Histogram us = kind == null ? run.response() : run.latencies.get(kind);
+        private double latencyMs(LoadSummary run) {
+            Histogram us = kind == null ? run.response() : run.latencies().get(kind);
             if (us == null || us.getTotalCount() == 0) {
                 return Double.NaN;
-            } else if (run.failed() == 0 || kind == Kind.E2E || kind == Kind.COMMIT) {
+            } else if (run.failed() == 0 || kind == LatencyKind.E2E || kind == LatencyKind.COMMIT) {
                 return Latencies.ms(us, figure);
             }
 
@@ -1159,12 +1235,12 @@ public class PerfTest implements Callable<Integer> {
             return rank > 100 + ROUNDING_ERROR ? Double.POSITIVE_INFINITY : Latencies.ms(us, "p" + Math.min(rank, 100));
         }
 
-        boolean atLeast() {
+        public boolean atLeast() {
             return figure.equals("throughput") || figure.equals("mb");
         }
 
         /** Returns an explanation if the run missed this objective. */
-        Optional<String> missed(Summary run) {
+        public Optional<String> missed(LoadSummary run) {
             double value = value(run);
             String missed = "The SLO " + text + " was missed. ";
             if (atLeast() ? value >= limit : value <= limit) {
@@ -1172,16 +1248,14 @@ public class PerfTest implements Callable<Integer> {
             } else if (Double.isNaN(value)) {
                 return Optional.of(missed + "The run didn't measure this latency.");
             } else if (Double.isInfinite(value)) {
-                return Optional.of(missed + countOf(run.failed(), "send") + " failed.");
+                return Optional.of(missed + Phrases.countOf(run.failed(), "send") + " failed.");
             }
             String unit = atLeast() || figure.equals("failed") ? "" : " ms";
-            return Optional.of(missed + format("The measured value was %.2f%s.", value, unit));
+            return Optional.of(missed + Phrases.format("The measured value was %.2f%s.", value, unit));
         }
     }
 
     // ---- The engine: record contents ----
-
-    public record Contents(Generator keys, Generator values, List<Header> headers, long seed) {}
 
     /** Supplies a record's key or value. Anything costly is computed in advance, so that it doesn't slow the run. */
     public interface Generator {
@@ -1246,7 +1320,7 @@ public class PerfTest implements Callable<Integer> {
      * Stores the ranges of acknowledged offsets for check-delivery (see docs/reference/file-formats.md). It doesn't
      * track which record has which offset, so a record costs little more than a comparison.
      */
-    public static final class Ledger {
+    public static final class RangeLedger {
         public static final String BEGINNING = "{\"ranges\":";
         private static final int FORMAT_VERSION = 1;
         private static final int MAX_CHECKPOINT_RANGES = 10_000;
@@ -1267,14 +1341,14 @@ public class PerfTest implements Callable<Integer> {
         public record End(long failed, long unresolved, long untilMs) {}
 
         /** The topic's ID reveals whether the topic has been recreated. It is null if it is unknown. */
-        public Ledger(Path file, long runId, String topic, String topicId, Properties producer) {
+        public RangeLedger(Path file, long runId, String topic, String topicId, Properties producer) {
             this.file = file;
             this.topic = topic;
             isTransactional = producer.containsKey("transactional.id");
-            header = ordered("ranges", FORMAT_VERSION, "run", Long.toHexString(runId), "topics", List.of(topic));
+            header = Output.ordered("ranges", FORMAT_VERSION, "run", Long.toHexString(runId), "topics", List.of(topic));
             String acks = Acks.nameOf(producer.getOrDefault("acks", "all").toString());
-            header.putAll(ordered("acks", acks, "transactional", isTransactional));
-            header.putAll(ordered("topicId", topicId, "ts", Output.timestamp(Instant.now())));
+            header.putAll(Output.ordered("acks", acks, "transactional", isTransactional));
+            header.putAll(Output.ordered("topicId", topicId, "ts", Output.timestamp(Instant.now())));
         }
 
         public Part part() {
@@ -1283,7 +1357,7 @@ public class PerfTest implements Callable<Integer> {
             return part;
         }
 
-        private void collect() {
+        void collect() {
             parts.forEach(part -> part.take().forEach(this::add));
         }
 
@@ -1315,8 +1389,9 @@ public class PerfTest implements Callable<Integer> {
 
         public void finish(End end) {
             collect();
-            var line = ordered("end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
-            line.putAll(ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
+            var line = Output.ordered(
+                    "end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
+            line.putAll(Output.ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
             line.put("ts", Output.timestamp(Instant.now()));
             write(Optional.of(line));
         }
@@ -1324,14 +1399,14 @@ public class PerfTest implements Callable<Integer> {
         private void write(Optional<Map<String, Object>> lastLine) {
             List<Range> all = new ArrayList<>(acknowledged);
             all.addAll(twice);
-            replaceFile("--ledger", file, stream -> {
+            ResultFiles.replaceFile("--ledger", file, stream -> {
                 // The stream is closed separately, because a writer leaves it open if it can't flush.
                 try (stream;
                         Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {
                     out.write(JSON.std.asString(header) + "\n");
                     for (Range range : all) {
-                        Map<String, Object> line = ordered("topic", topic, "partition", range.partition);
-                        line.putAll(ordered("first", range.first, "last", range.last, "count", range.count()));
+                        Map<String, Object> line = Output.ordered("topic", topic, "partition", range.partition);
+                        line.putAll(Output.ordered("first", range.first, "last", range.last, "count", range.count()));
                         out.write(JSON.std.asString(line) + "\n");
                     }
                     if (lastLine.isPresent()) {
@@ -1398,7 +1473,7 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /** Writes an HdrHistogram log, if it has been opened. It stops at an error, because a gap would go unnoticed. */
-    private static final class LatencyLog {
+    static final class LatencyLog {
         static final String TITLE = "[kraft-lab perf";
 
         private Path file;
@@ -1407,22 +1482,22 @@ public class PerfTest implements Callable<Integer> {
 
         void open(Path file, long startMs) {
             this.file = file;
-            replaceFile("--hdr-log", file, stream -> {
+            ResultFiles.replaceFile("--hdr-log", file, stream -> {
                 out = new PrintStream(stream, false, UTF_8);
                 writer = new HistogramLogWriter(out);
                 writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");
                 writer.outputLogFormatVersion();
                 writer.outputStartTime(startMs);
                 writer.outputLegend();
-                requireWritten(out);
+                ResultFiles.requireWritten(out);
             });
         }
 
         void append(Latencies interval, double fromSeconds, double toSeconds) {
             if (out != null && !out.checkError()) {
                 interval.forEach((kind, us) -> {
-                    us.setTag(kind == Kind.SERVICE ? null : kind.tag);
-                    writer.outputIntervalHistogram(fromSeconds, toSeconds, us, MICROS_PER_MS);
+                    us.setTag(kind == LatencyKind.SERVICE ? null : kind.tag);
+                    writer.outputIntervalHistogram(fromSeconds, toSeconds, us, Latencies.MICROS_PER_MS);
                 });
             }
         }
@@ -1432,7 +1507,7 @@ public class PerfTest implements Callable<Integer> {
             try {
                 if (out != null) {
                     out.close();
-                    requireWritten(out);
+                    ResultFiles.requireWritten(out);
                 }
                 return Optional.empty();
             } catch (IOException e) {
@@ -1441,90 +1516,72 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** The implementation is responsible for closing the stream. */
-    private interface FileContent {
-        void writeTo(OutputStream stream) throws IOException;
-    }
+    /** Writes a run's files without losing an earlier result or another program's file. */
+    public static final class ResultFiles {
+        private static final int FILE_HEAD_BYTES = 100;
 
-    /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
-    private static void replaceFile(String option, Path file, FileContent content) {
-        Path draft = Path.of(file + ".new-" + UUID.randomUUID());
-        try {
-            if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
-                content.writeTo(Files.newOutputStream(file));
-            } else {
-                // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
-                content.writeTo(Files.newOutputStream(draft));
-                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        private ResultFiles() {}
+
+        /** The implementation is responsible for closing the stream. */
+        interface FileContent {
+            void writeTo(OutputStream stream) throws IOException;
+        }
+
+        /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
+        static void replaceFile(String option, Path file, FileContent content) {
+            Path draft = Path.of(file + ".new-" + UUID.randomUUID());
+            try {
+                if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+                    content.writeTo(Files.newOutputStream(file));
+                } else {
+                    // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
+                    content.writeTo(Files.newOutputStream(draft));
+                    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+                }
+            } catch (IOException e) {
+                draft.toFile().delete();
+                throw new Exit(FAILED, Failures.notWritten(option + " " + file, e));
             }
-        } catch (IOException e) {
-            draft.toFile().delete();
-            throw new Exit(FAILED, Failures.notWritten(option + " " + file, e));
         }
-    }
 
-    private static void requireWritten(PrintStream out) throws IOException {
-        if (out.checkError()) {
-            out.close();
-            throw new IOException("the disk may be full");
+        static void requireWritten(PrintStream out) throws IOException {
+            if (out.checkError()) {
+                out.close();
+                throw new IOException("the disk may be full");
+            }
         }
-    }
 
-    /** Returns the error instead of throwing it, so that a full disk doesn't discard the run's result. */
-    private static Optional<String> tryWriting(Runnable write) {
-        try {
-            write.run();
-            return Optional.empty();
-        } catch (Exit e) {
-            return Optional.of(e.getMessage());
+        /** Returns the error instead of throwing it, so that a full disk doesn't discard the run's result. */
+        static Optional<String> tryWriting(Runnable write) {
+            try {
+                write.run();
+                return Optional.empty();
+            } catch (Exit e) {
+                return Optional.of(e.getMessage());
+            }
+        }
+
+        /** A file of another kind belongs to someone else, or its name was mistyped. Pipes and devices aren't read. */
+        public static void requireReplaceable(Path file, String beginning, String option) throws IOException {
+            String advice = " Choose another file with " + option + ".";
+            boolean hasParent = Files.isDirectory(file.toAbsolutePath().resolveSibling("."));
+            Usage.refuse(Files.isDirectory(file), file + " is a directory." + advice);
+            Usage.refuse(!hasParent, "The parent directory of " + file + " doesn't exist." + advice);
+
+            if (Files.isRegularFile(file) && Files.size(file) > 0) {
+                try (InputStream in = Files.newInputStream(file)) {
+                    String head = new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
+                    boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
+                    Usage.refuse(
+                            !isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
+                }
+            }
         }
     }
 
     // ---- From the options to the settings. The hidden options keep older command lines working. ----
 
-    private static final int FILE_HEAD_BYTES = 100;
-
-    Settings settings(Consumer<String> warnings) throws IOException {
-        requirePositive("--num-records", numRecords);
-        refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
-        checkRateAndTimeout(throughput, connection.timeout);
-        refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
-        refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
-
-        long count = numRecords == null ? Long.MAX_VALUE : numRecords;
-        long warmup = measurement.warmupRecords;
-        refuse(warmup < 0 || warmup >= count, "--warmup-records must be less than --num-records.");
-
-        boolean isLedgerAmbiguous = measurement.ledger != null && load.topic.contains(",");
-        refuse(isLedgerAmbiguous, "--ledger supports only one topic. Specify a single topic with --topic.");
-        for (Objective slo : measurement.objectives) {
-            refuse(slo.kind == Kind.E2E && !load.e2e, "--slo " + slo.text + " needs --e2e.");
-            boolean lacksRate = slo.kind == Kind.RESPONSE && throughput < 0;
-            refuse(lacksRate, "--slo " + slo.text + " requires a fixed rate. Set one with --throughput.");
-        }
-        if (!load.producer.producerProps.isEmpty() && load.producer.commandProperties.isEmpty()) {
-            warnings.accept("--producer-props is deprecated. Use --command-property instead.");
-        }
-
-        Recording recording = measurement.toRecording();
-        Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
-        Duration length = duration == null ? Pace.FOREVER : duration;
-        Pace pace = new Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
-        return new Settings(load.toWorkload(Optional.empty(), contents), pace, recording);
-    }
-
-    Clients connect(Consumer<String> warnings) {
-        connection.commandConfig = load.configFile().orElse(connection.commandConfig);
-        Properties properties = connection.resolve(warnings).properties();
-        load.addProducerProperties(properties);
-        ClientHints.checkSpelling(properties, warnings);
-
-        Clients clients = connection.clientsFor(properties);
-        connection.announceCluster(warnings);
-        return clients;
-    }
-
-    /** find-max-rate and compare-settings have these options too. */
+    /** Declares the topic and the clients of a load test. find-max-rate and compare-settings have these options too. */
     public static class LoadOptions {
         @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
         String topic;
@@ -1536,7 +1593,7 @@ public class PerfTest implements Callable<Integer> {
         int producers = 1;
 
         @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
-        boolean e2e;
+        public boolean e2e;
 
         @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
         int consumers = 1;
@@ -1551,7 +1608,7 @@ public class PerfTest implements Callable<Integer> {
         CommandLine.Model.CommandSpec spec;
 
         /** Call this only once, because the payload file may be a pipe. */
-        public Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
+        public LoadSettings.Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
             String size = String.join("", spec.findOption("--record-size").stringValues());
             if (size.matches("\\d{1,3}(,\\d{3})+") && !content.recordSize.isConstant()) {
                 String advice = "For a single size, omit the comma.";
@@ -1560,17 +1617,20 @@ public class PerfTest implements Callable<Integer> {
 
             var headers =
                     content.headers.stream().map(ContentOptions::parseHeader).toList();
-            return new Contents(content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
+            return new LoadSettings.Contents(
+                    content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
         }
 
-        public Workload toWorkload(Optional<String> otherTopics, Contents contents) {
+        public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
             String topics = otherTopics.orElse(topic);
-            long transactionMs = Objects.requireNonNullElse(producer.transactionMs, DEFAULT_TRANSACTION_MS);
-            refuse(topics.matches(",*"), "--topic is empty.");
-            requirePositive("--producers", producers);
-            requirePositive("--consumers", consumers);
-            requirePositive("--transaction-duration-ms", transactionMs);
-            return new Workload(List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
+            long transactionMs =
+                    Objects.requireNonNullElse(producer.transactionMs, LoadSettings.DEFAULT_TRANSACTION_MS);
+            Usage.refuse(topics.matches(",*"), "--topic is empty.");
+            Usage.requirePositive("--producers", producers);
+            Usage.requirePositive("--consumers", consumers);
+            Usage.requirePositive("--transaction-duration-ms", transactionMs);
+            return new LoadSettings.Workload(
+                    List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
         }
 
         public Optional<Path> configFile() {
@@ -1581,7 +1641,7 @@ public class PerfTest implements Callable<Integer> {
         public void addProducerProperties(Properties properties) {
             boolean usesAlias = !producer.producerProps.isEmpty();
             boolean usesBoth = usesAlias && !producer.commandProperties.isEmpty();
-            refuse(usesBoth, "Use --producer-props or --command-property, not both.");
+            Usage.refuse(usesBoth, "Use --producer-props or --command-property, not both.");
 
             var overrides = ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
             if (isTyped("--bootstrap-server")) {
@@ -1599,8 +1659,16 @@ public class PerfTest implements Callable<Integer> {
         private boolean isTyped(String option) {
             return spec.commandLine().getParseResult().hasMatchedOption(option);
         }
+
+        public static void checkRateAndTimeout(double throughput, Duration timeout) {
+            Usage.refuse(
+                    throughput == 0,
+                    "--throughput can't be 0. Specify a rate in records per second, or -1 for no limit.");
+            Usage.requirePositive("--timeout", timeout.toMillis());
+        }
     }
 
+    /** Declares the keys, values and headers of the records. */
     static class ContentOptions {
         @Option(
                 names = "--record-size",
@@ -1621,7 +1689,7 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "REGEX",
                 description = "The regular expression that separates the values in --payload-file (default: a line "
                         + "break).")
-        String delimiter = LINE_BREAK;
+        String delimiter = PayloadFile.LINE_BREAK;
 
         @Option(names = "--payload-monotonic", description = "Use the numbers 0, 1, 2 and so on as record values.")
         boolean monotonic;
@@ -1677,12 +1745,12 @@ public class PerfTest implements Callable<Integer> {
 
         Generator toKeys() {
             boolean isNumeric = keyDistribution != KeyDistribution.NONE;
-            requirePositive("--record-key-range", keyRange);
-            refuse(isNumeric != (keyRange != null), "Use --key-distribution and --record-key-range together.");
-            refuse(keys < 0, "--keys must not be negative.");
-            refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
+            Usage.requirePositive("--record-key-range", keyRange);
+            Usage.refuse(isNumeric != (keyRange != null), "Use --key-distribution and --record-key-range together.");
+            Usage.refuse(keys < 0, "--keys must not be negative.");
+            Usage.refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
             if (keyChoice == KeyChoice.ZIPFIAN) {
-                refuse(keys == 0, "--key-choice needs --keys.");
+                Usage.refuse(keys == 0, "--key-choice needs --keys.");
                 return Generator.zipfianKeys(keys);
             }
 
@@ -1695,7 +1763,7 @@ public class PerfTest implements Callable<Integer> {
 
         Generator toValues(long records, Consumer<String> resultLines) {
             int sources = Collections.frequency(List.of(recordSize != null, payloadFile != null, monotonic), true);
-            refuse(sources != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
+            Usage.refuse(sources != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
             if (monotonic) {
                 return (index, random) -> Utils.utf8(Long.toString(index));
             } else if (recordSize != null) {
@@ -1703,8 +1771,8 @@ public class PerfTest implements Callable<Integer> {
             }
 
             try {
-                byte[][] payloads = readPayloads(payloadFile, delimiter);
-                refuse(payloads.length == 0, "--payload-file " + payloadFile + " is empty.");
+                byte[][] payloads = PayloadFile.readPayloads(payloadFile, delimiter);
+                Usage.refuse(payloads.length == 0, "--payload-file " + payloadFile + " is empty.");
                 resultLines.accept("Reading payloads from: " + payloadFile.toAbsolutePath());
                 resultLines.accept("Number of records read: " + payloads.length);
                 return (index, random) -> payloads[random.nextInt(payloads.length)];
@@ -1715,11 +1783,12 @@ public class PerfTest implements Callable<Integer> {
 
         static Header parseHeader(String header) {
             int equals = header.indexOf('=');
-            refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
+            Usage.refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
             return new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1)));
         }
     }
 
+    /** Declares the producer's properties and transactions. */
     static class ProducerOptions {
         @Option(
                 names = "--command-property",
@@ -1756,6 +1825,7 @@ public class PerfTest implements Callable<Integer> {
         Path producerConfig;
     }
 
+    /** Declares the SLOs, and how the measurements are reported. */
     static class MeasurementOptions {
         @Option(
                 names = "--slo",
@@ -1773,7 +1843,7 @@ public class PerfTest implements Callable<Integer> {
                 names = "--reporting-interval",
                 paramLabel = "MS",
                 description = "The time between progress lines, in milliseconds (default: 5000).")
-        long intervalMs = Recording.DEFAULT.interval.toMillis();
+        long intervalMs = LoadSettings.Recording.DEFAULT.interval().toMillis();
 
         @Option(
                 names = "--warmup-records",
@@ -1814,24 +1884,25 @@ public class PerfTest implements Callable<Integer> {
                 description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
         Path percentiles;
 
-        Recording toRecording() throws IOException {
-            requirePositive("--reporting-interval", intervalMs);
+        LoadSettings.Recording toRecording() throws IOException {
+            Usage.requirePositive("--reporting-interval", intervalMs);
             if (percentiles != null) {
-                for (Kind kind : Kind.values()) {
-                    requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
+                for (LatencyKind kind : LatencyKind.values()) {
+                    ResultFiles.requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
                 }
             }
             var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
-            return new Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
+            return new LoadSettings.Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
         }
 
         /** If the service time goes to x.hgrm, the response time goes to x.response.hgrm. */
-        Path percentilesFile(Kind kind) {
+        Path percentilesFile(LatencyKind kind) {
             String tagged = percentiles.getFileName().toString().replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
-            return kind == Kind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
+            return kind == LatencyKind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
         }
     }
 
+    /** Parses the value of --record-size. */
     static class SizesParser implements ITypeConverter<Sizes> {
         private static final int MAX_BYTES = 1 << 30;
         private static final String SIZE = "([\\w ]+)";
@@ -1861,7 +1932,8 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    static class ObjectiveParser implements ITypeConverter<Objective> {
+    /** Parses one objective of --slo. */
+    public static class ObjectiveParser implements ITypeConverter<Objective> {
         private static final Map<String, Double> MILLIS_PER_UNIT = Map.of("us", 1e-3, "ms", 1.0, "s", 1e3);
         private static final String NUMBER = "(\\d+(?:\\.\\d+)?)";
         private static final Pattern RATE = Pattern.compile("(throughput|mb|failed)=" + NUMBER);
@@ -1881,88 +1953,69 @@ public class PerfTest implements Callable<Integer> {
             }
 
             String name = latency.group(1);
-            Kind kind = name == null ? null : Kind.valueOf(name.toUpperCase(Locale.ROOT));
+            LatencyKind kind = name == null ? null : LatencyKind.valueOf(name.toUpperCase(Locale.ROOT));
             double limitMs = Double.parseDouble(latency.group(3)) * MILLIS_PER_UNIT.get(latency.group(4));
             return new Objective(text, kind, latency.group(2), limitMs);
         }
     }
 
-    private static Instant parseStartTime(String text) {
-        try {
-            return text.contains("T")
-                    ? OffsetDateTime.parse(text).toInstant()
-                    : ZonedDateTime.now().with(LocalTime.parse(text)).toInstant();
-        } catch (DateTimeException e) {
-            throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
-        }
-    }
+    /** Reads the record values of --payload-file. */
+    public static final class PayloadFile {
+        /**
+         * A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool.
+         */
+        public static final String LINE_BREAK = "\\r?\\n";
 
-    /**
-     * A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool.
-     */
-    public static final String LINE_BREAK = "\\r?\\n";
+        private PayloadFile() {}
 
-    /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
-    public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
-        // The text and its parts need several times as much memory as the file.
-        int maxBytes = (int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE - Long.BYTES);
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(Files.size(file) > maxBytes ? 0 : maxBytes);
-            if (in.read() >= 0) {
-                throw new IOException("the file is larger than " + (int) (maxBytes / BYTES_PER_MB) + " MB");
-            }
-
-            Optional<String> unicode = TextDecoder.decodeUnicode(bytes);
-            Charset charset = unicode.isPresent() ? UTF_8 : ISO_8859_1;
-            String text = unicode.orElseGet(() -> new String(bytes, charset));
-            String separator = delimiter.equals(LINE_BREAK) && !text.contains("\n") ? "\r" : delimiter;
-            Stream<String> parts =
-                    text.isEmpty() ? Stream.of() : Pattern.compile(separator).splitAsStream(text);
-            return parts.map(part -> part.getBytes(charset)).toArray(byte[][]::new);
-        }
-    }
-
-    /** A file of another kind belongs to someone else, or its name was mistyped. Pipes and devices aren't read. */
-    public static void requireReplaceable(Path file, String beginning, String option) throws IOException {
-        String advice = " Choose another file with " + option + ".";
-        boolean hasParent = Files.isDirectory(file.toAbsolutePath().resolveSibling("."));
-        refuse(Files.isDirectory(file), file + " is a directory." + advice);
-        refuse(!hasParent, "The parent directory of " + file + " doesn't exist." + advice);
-
-        if (Files.isRegularFile(file) && Files.size(file) > 0) {
+        /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
+        public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
+            // The text and its parts need several times as much memory as the file.
+            int maxBytes = (int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE - Long.BYTES);
             try (InputStream in = Files.newInputStream(file)) {
-                String head = new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
-                boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
-                refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
+                byte[] bytes = in.readNBytes(Files.size(file) > maxBytes ? 0 : maxBytes);
+                if (in.read() >= 0) {
+                    throw new IOException(
+                            "the file is larger than " + (int) (maxBytes / LoadSummary.BYTES_PER_MB) + " MB");
+                }
+
+                Optional<String> unicode = TextDecoder.decodeUnicode(bytes);
+                Charset charset = unicode.isPresent() ? UTF_8 : ISO_8859_1;
+                String text = unicode.orElseGet(() -> new String(bytes, charset));
+                String separator = delimiter.equals(LINE_BREAK) && !text.contains("\n") ? "\r" : delimiter;
+                Stream<String> parts = text.isEmpty()
+                        ? Stream.of()
+                        : Pattern.compile(separator).splitAsStream(text);
+                return parts.map(part -> part.getBytes(charset)).toArray(byte[][]::new);
             }
         }
     }
 
-    public static void checkRateAndTimeout(double throughput, Duration timeout) {
-        refuse(throughput == 0, "--throughput can't be 0. Specify a rate in records per second, or -1 for no limit.");
-        requirePositive("--timeout", timeout.toMillis());
-    }
+    /** Rejects invalid settings with the exit code for a usage error. */
+    static final class Usage {
+        private Usage() {}
 
-    private static void requirePositive(String option, Number value) {
-        refuse(value != null && value.longValue() <= 0, option + " must be greater than zero.");
-    }
+        static void requirePositive(String option, Number value) {
+            refuse(value != null && value.longValue() <= 0, option + " must be greater than zero.");
+        }
 
-    private static void refuse(boolean isInvalid, String message) {
-        if (isInvalid) {
-            throw new Exit(USAGE, message);
+        static void refuse(boolean isInvalid, String message) {
+            if (isInvalid) {
+                throw new Exit(USAGE, message);
+            }
         }
     }
 
     // ---- The output ----
 
     /** Gives the warnings that matter even if a run is only one step of a longer job. */
-    public static class Warnings implements Listener {
+    public static class LoadWarnings implements LoadListener {
         final Clients clients;
         final Consumer<String> messages;
         private final String configOption;
 
         /** The file of client properties is null if there is none. */
-        public Warnings(Clients clients, Path commandConfig, Consumer<String> messages) {
+        public LoadWarnings(Clients clients, Path commandConfig, Consumer<String> messages) {
             this.clients = clients;
             this.messages = messages;
             configOption =
@@ -1986,12 +2039,12 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /** Also reports errors, and turns the intervals and the result into events. */
-    public abstract static class Events extends Warnings {
+    public abstract static class LoadEvents extends LoadWarnings {
         final boolean hasWarmup;
 
-        protected Events(Clients clients, Path commandConfig, Pace pace, Consumer<String> messages) {
+        protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
             super(clients, commandConfig, messages);
-            hasWarmup = pace.warmup > 0;
+            hasWarmup = pace.warmup() > 0;
         }
 
         protected abstract void emit(String type, Map<String, Object> fields);
@@ -2000,7 +2053,7 @@ public class PerfTest implements Callable<Integer> {
         public void onNewError(Exception error, Duration waited) {
             if (error instanceof TimeoutException) {
                 double seconds = waited.toMillis() / 1e3;
-                messages.accept(format("The first timeout occurred after a send had waited %.1f s.", seconds));
+                messages.accept(Phrases.format("The first timeout occurred after a send had waited %.1f s.", seconds));
             } else {
                 String type = error.getClass().getSimpleName();
                 messages.accept(type + " occurred for the first time: " + error.getMessage());
@@ -2008,27 +2061,31 @@ public class PerfTest implements Callable<Integer> {
         }
 
         @Override
-        public void onInterval(Interval interval) throws InterruptedException {
+        public void onInterval(LoadSummary.Interval interval) throws InterruptedException {
             onRemainder(interval);
         }
 
         @Override
-        public void onRemainder(Interval interval) {
-            Map<String, Object> fields = Formats.fields(interval.summary);
+        public void onRemainder(LoadSummary.Interval interval) {
+            Map<String, Object> fields = Formats.fields(interval.summary());
             if (hasWarmup) {
-                fields.put("steady", interval.isSteady);
+                fields.put("steady", interval.isSteady());
             }
             emit("perf-window", fields);
         }
 
         @Override
-        public void onEnd(Result result) {
-            Map<String, Object> whole = Formats.fields(result.summary);
-            whole.putAll(ordered("collections", result.pauses.count, "collectionsMs", result.pauses.ms));
+        public void onEnd(LoadResult result) {
+            Map<String, Object> whole = Formats.fields(result.summary());
+            whole.putAll(Output.ordered(
+                    "collections",
+                    result.pauses().count(),
+                    "collectionsMs",
+                    result.pauses().ms()));
             emit("perf-summary", whole);
 
             if (hasWarmup) {
-                Map<String, Object> steady = Formats.fields(result.summary.steady);
+                Map<String, Object> steady = Formats.fields(result.summary().steady());
                 steady.put("steady", true);
                 emit("perf-summary", steady);
             }
@@ -2036,19 +2093,32 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
-    private final class Report extends Events implements AutoCloseable {
+    static final class LoadReport extends LoadEvents implements AutoCloseable {
         private static final double NOTABLE_GC_PERCENT = 1;
         private static final int PERCENTILE_TICKS = 5;
 
-        private final Terminal terminal = Terminal.on(output.err);
-        private final OptionalInt columns = Terminal.columns(output.out);
+        private final Output output;
+        private final MeasurementOptions measurement;
+        private final double throughput;
+        private final Terminal terminal;
+        private final OptionalInt columns;
         private final List<String> csvColumns = new ArrayList<>();
         private final List<String> topics;
         private boolean isWarmingUp = hasWarmup;
 
-        Report(Clients clients, Settings settings) {
-            super(clients, connection.commandConfig, settings.pace, output::say);
-            topics = settings.workload.topics();
+        LoadReport(
+                Output output,
+                MeasurementOptions measurement,
+                Clients clients,
+                Path commandConfig,
+                LoadSettings settings) {
+            super(clients, commandConfig, settings.pace(), output::say);
+            this.output = output;
+            this.measurement = measurement;
+            throughput = settings.pace().recordsPerSecond();
+            terminal = Terminal.on(output.err);
+            columns = Terminal.columns(output.out);
+            topics = settings.workload().topics();
             output.out = terminal.above(output.out);
             output.err = terminal.above(output.err);
         }
@@ -2067,22 +2137,24 @@ public class PerfTest implements Callable<Integer> {
         }
 
         @Override
-        public void onProgress(Progress progress) {
+        public void onProgress(LoadListener.Progress progress) {
             if (terminal.isOn()) {
-                String left = Terminal.left(progress.finished == 0 ? 0 : progress.share, progress.seconds);
-                terminal.bar(progress.share, format("%.0f records/s, %s", progress.finished / progress.seconds, left));
+                String left = Terminal.left(progress.finished() == 0 ? 0 : progress.share(), progress.seconds());
+                terminal.bar(
+                        progress.share(),
+                        Phrases.format("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
             }
         }
 
         /** As in Apache's tool, only a full interval gets a line. */
         @Override
-        public void onInterval(Interval interval) throws InterruptedException {
+        public void onInterval(LoadSummary.Interval interval) throws InterruptedException {
             super.onInterval(interval);
-            if (isWarmingUp && interval.isSteady) {
+            if (isWarmingUp && interval.isSteady()) {
                 isWarmingUp = false;
                 print("In steady state.");
             }
-            print(Formats.intervalLine(interval.summary));
+            print(Formats.intervalLine(interval.summary()));
 
             if (output.out.checkError()) {
                 throw new InterruptedException("The reader of stdout has finished.");
@@ -2106,27 +2178,28 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Prints the result, and returns the exit code. */
-        int conclude(Result result) {
-            Summary run = result.summary;
+        int conclude(LoadResult result) {
+            LoadSummary run = result.summary();
             printResult(result);
             explainOutcomes(result);
             explainLatencies(result);
 
-            List<String> fileErrors = new ArrayList<>(result.fileErrors);
+            List<String> fileErrors = new ArrayList<>(result.fileErrors());
             if (measurement.percentiles != null) {
-                run.latencies.forEach((kind, us) ->
-                        tryWriting(() -> writePercentiles(kind, us)).ifPresent(fileErrors::add));
+                run.latencies()
+                        .forEach((kind, us) -> ResultFiles.tryWriting(() -> writePercentiles(kind, us))
+                                .ifPresent(fileErrors::add));
             }
             List<String> missed = missedObjectives(run.withoutWarmup());
             fileErrors.forEach(messages);
             missed.forEach(messages);
 
             // A reader that closes the pipe, as head does, only shortens the run. The result still decides the code.
-            if (run.interrupted && !output.out.checkError()) {
+            if (run.interrupted() && !output.out.checkError()) {
                 return INTERRUPTED;
-            } else if (run.records() == 0 && (!run.interrupted || run.failed() > 0)) {
+            } else if (run.records() == 0 && (!run.interrupted() || run.failed() > 0)) {
                 return ALL_FAILED;
-            } else if (run.read != null && run.read.missing > 0 && !run.interrupted) {
+            } else if (run.read() != null && run.read().missing() > 0 && !run.interrupted()) {
                 return INCOMPLETE;
             } else if (!missed.isEmpty()) {
                 return MISSED;
@@ -2134,29 +2207,30 @@ public class PerfTest implements Callable<Integer> {
             return fileErrors.isEmpty() ? OK : FAILED;
         }
 
-        private void printResult(Result result) {
-            print(Formats.summaryLine(result.summary, ""));
+        private void printResult(LoadResult result) {
+            print(Formats.summaryLine(result.summary(), ""));
             if (hasWarmup) {
-                print(Formats.summaryLine(result.summary.steady, " steady state"));
+                print(Formats.summaryLine(result.summary().steady(), " steady state"));
             }
             if (measurement.printMetrics) {
-                Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics);
+                Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics());
             }
             if (measurement.explain) {
-                Formats.printMetrics(output.err, result.metrics);
+                Formats.printMetrics(output.err, result.metrics());
             }
         }
 
-        private void explainOutcomes(Result result) {
-            Summary run = result.summary;
+        private void explainOutcomes(LoadResult result) {
+            LoadSummary run = result.summary();
             long sends = run.records() + run.failed();
-            if (run.interrupted) {
-                output.say("Interrupted after " + countOf(sends, "record") + ", with "
-                        + run.latencies.count(Kind.UNANSWERED) + " more still in flight. The latencies include the"
+            if (run.interrupted()) {
+                output.say("Interrupted after " + Phrases.countOf(sends, "record") + ", with "
+                        + run.latencies().count(LatencyKind.UNANSWERED)
+                        + " more still in flight. The latencies include the"
                         + " time that in-flight records had waited so far.");
             }
-            Optional<String> throttling = ClientHints.findThrottling(result.metrics);
-            boolean hasTimeouts = result.errors.containsKey(Result.TIMEOUT);
+            Optional<String> throttling = ClientHints.findThrottling(result.metrics());
+            boolean hasTimeouts = result.errors().containsKey(LoadResult.TIMEOUT);
             if (!hasTimeouts) {
                 throttling.ifPresent(messages);
             }
@@ -2165,21 +2239,21 @@ public class PerfTest implements Callable<Integer> {
                 String cause = hasTimeouts ? " " + StallDiagnosis.explain(clients, topics, throttling) : "";
                 output.say("%s failed (%s).%s", which, Formats.errors(result), cause);
             }
-            if (run.read != null) {
-                output.say("Read back " + countOf(run.read.records, "record") + ", with "
-                        + countOf(run.read.missing, "acknowledged record") + " missing and "
-                        + countOf(run.read.twice, "duplicate") + ".");
+            if (run.read() != null) {
+                output.say("Read back " + Phrases.countOf(run.read().records(), "record") + ", with "
+                        + Phrases.countOf(run.read().missing(), "acknowledged record") + " missing and "
+                        + Phrases.countOf(run.read().twice(), "duplicate") + ".");
             }
         }
 
         /** Prints the table, and warns if much of the latency comes from the client instead of the brokers. */
-        private void explainLatencies(Result result) {
-            Summary steady = result.summary.withoutWarmup();
+        private void explainLatencies(LoadResult result) {
+            LoadSummary steady = result.summary().withoutWarmup();
             if (hasWarmup) {
-                String warmup = countOf(measurement.warmupRecords, "record");
+                String warmup = Phrases.countOf(measurement.warmupRecords, "record");
                 output.say("The figures below and the SLO checks exclude the warm-up of %s.", warmup);
             }
-            Formats.table(steady.latencies).forEach(messages);
+            Formats.table(steady.latencies()).forEach(messages);
 
             if (throughput < 0) {
                 output.say("With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
@@ -2189,27 +2263,29 @@ public class PerfTest implements Callable<Integer> {
                 output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
             }
 
-            double pausedPercent = 100 * (result.pauses.ms / 1e3) / result.summary.seconds;
+            double pausedPercent =
+                    100 * (result.pauses().ms() / 1e3) / result.summary().seconds();
             if (pausedPercent >= NOTABLE_GC_PERCENT) {
                 String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
-                output.say(pauses, countOf(result.pauses.count, "garbage collection"), pausedPercent);
+                output.say(pauses, Phrases.countOf(result.pauses().count(), "garbage collection"), pausedPercent);
             }
         }
 
         /** A run that kept its pace still measures a lower rate, because it includes the wait for the last response. */
-        private List<String> missedObjectives(Summary run) {
+        private List<String> missedObjectives(LoadSummary run) {
             return measurement.objectives.stream()
-                    .filter(slo ->
-                            !(slo.figure.equals("throughput") && slo.limit <= throughput && run.reached(throughput)))
+                    .filter(slo -> !(slo.figure().equals("throughput")
+                            && slo.limit() <= throughput
+                            && run.reached(throughput)))
                     .flatMap(slo -> slo.missed(run).stream())
                     .toList();
         }
 
-        private void writePercentiles(Kind kind, Histogram us) {
-            replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
+        private void writePercentiles(LatencyKind kind, Histogram us) {
+            ResultFiles.replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
                 try (PrintStream out = new PrintStream(stream, false, UTF_8)) {
-                    us.outputPercentileDistribution(out, PERCENTILE_TICKS, MICROS_PER_MS);
-                    requireWritten(out);
+                    us.outputPercentileDistribution(out, PERCENTILE_TICKS, Latencies.MICROS_PER_MS);
+                    ResultFiles.requireWritten(out);
                 }
             });
         }
@@ -2239,18 +2315,18 @@ public class PerfTest implements Callable<Integer> {
         private static final String ROW = "%-11s %11s" + (" %" + CELL_WIDTH + "s").repeat(FIGURES.size());
 
         /** Returns the line that kafka-producer-perf-test prints at the end. */
-        public static String summaryLine(Summary run, String phase) {
+        public static String summaryLine(LoadSummary run, String phase) {
             String line = "%d" + phase + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
                     + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.";
-            return format(line, apacheFigures(run));
+            return Phrases.format(line, apacheFigures(run));
         }
 
-        static String intervalLine(Summary interval) {
+        static String intervalLine(LoadSummary interval) {
             String line = "%d records sent, %.1f records/sec (%.2f MB/sec), %.1f ms avg latency, %.1f ms max latency.";
-            return format(line, apacheFigures(interval));
+            return Phrases.format(line, apacheFigures(interval));
         }
 
-        private static Object[] apacheFigures(Summary run) {
+        private static Object[] apacheFigures(LoadSummary run) {
             List<Object> figures = new ArrayList<>(List.of(run.records(), run.recordsPerSec(), run.mbPerSec()));
             for (String figure : List.of("avg", "max", "p50", "p95", "p99", "p99.9")) {
                 figures.add(Latencies.ms(run.service(), figure));
@@ -2258,7 +2334,7 @@ public class PerfTest implements Callable<Integer> {
             return figures.toArray();
         }
 
-        static List<String> table(Latencies latencies) {
+        public static List<String> table(Latencies latencies) {
             List<String> rows = new ArrayList<>(List.of(row("latency, ms", "count", figure -> figure)));
             latencies.forEach((kind, us) -> rows.add(row(kind.tag, us.getTotalCount(), figure -> cell(us, figure))));
             return rows;
@@ -2266,87 +2342,72 @@ public class PerfTest implements Callable<Integer> {
 
         private static String row(String label, Object count, UnaryOperator<String> cell) {
             var cells = Stream.concat(Stream.of(label, count), FIGURES.stream().map(cell));
-            return format(ROW, cells.toArray());
+            return Phrases.format(ROW, cells.toArray());
         }
 
         private static String cell(Histogram us, String figure) {
             double ms = Latencies.ms(us, figure);
-            String exact = us.getTotalCount() == 0 ? "-" : format("%.2f", ms);
-            return exact.length() <= CELL_WIDTH ? exact : format("%.0f", ms);
+            String exact = us.getTotalCount() == 0 ? "-" : Phrases.format("%.2f", ms);
+            return exact.length() <= CELL_WIDTH ? exact : Phrases.format("%.0f", ms);
         }
 
-        static String errors(Result result) {
-            return result.errors.entrySet().stream()
+        public static String errors(LoadResult result) {
+            return result.errors().entrySet().stream()
                     .map(error -> error.getValue() + " with " + error.getKey())
                     .collect(joining(", "));
         }
 
         /** Prints metrics in the layout of Apache's tools. */
-        static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
+        public static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
             Map<String, Object> values = new TreeMap<>();
             metrics.forEach((id, metric) ->
                     values.put(Output.printable(id.group() + ":" + id.name() + ":" + id.tags()), metric.metricValue()));
 
             String column =
                     "%-" + values.keySet().stream().mapToInt(String::length).reduce(1, Math::max) + "s";
-            out.println(format("%n" + column + "   Value", "Metric Name"));
-            values.forEach((name, value) -> out.println(format(column + " : %s", name, plain(value))));
+            out.println(Phrases.format("%n" + column + "   Value", "Metric Name"));
+            values.forEach((name, value) -> out.println(Phrases.format(column + " : %s", name, plain(value))));
         }
 
-        private static String plain(Object value) {
-            return format(value instanceof Double ? "%.3f" : "%s", value);
+        static String plain(Object value) {
+            return Phrases.format(value instanceof Double ? "%.3f" : "%s", value);
         }
 
-        public static Map<String, Object> fields(Summary run) {
-            var fields = ordered("records", run.records(), "recordsPerSec", run.recordsPerSec());
-            fields.putAll(ordered("mbPerSec", run.mbPerSec(), "failed", run.failed()));
-            fields.putAll(fields(run.latencies));
-            if (run.latencies.containsKey(Kind.COMMIT)) {
-                fields.put("commits", run.latencies.count(Kind.COMMIT));
+        public static Map<String, Object> fields(LoadSummary run) {
+            var fields = Output.ordered("records", run.records(), "recordsPerSec", run.recordsPerSec());
+            fields.putAll(Output.ordered("mbPerSec", run.mbPerSec(), "failed", run.failed()));
+            fields.putAll(fields(run.latencies()));
+            if (run.latencies().containsKey(LatencyKind.COMMIT)) {
+                fields.put("commits", run.latencies().count(LatencyKind.COMMIT));
             }
-            if (run.latencies.containsKey(Kind.UNANSWERED)) {
-                fields.put("outstanding", run.latencies.count(Kind.UNANSWERED));
+            if (run.latencies().containsKey(LatencyKind.UNANSWERED)) {
+                fields.put("outstanding", run.latencies().count(LatencyKind.UNANSWERED));
             }
 
-            ReadBack read = run.read;
+            LoadSummary.ReadBack read = run.read();
             if (read != null) {
-                fields.putAll(ordered("read", read.records, "readPerSec", read.perSec, "readMbPerSec", read.mbPerSec));
-                fields.putAll(ordered("missing", read.missing, "readTwice", read.twice));
+                fields.putAll(Output.ordered(
+                        "read", read.records(), "readPerSec", read.perSec(), "readMbPerSec", read.mbPerSec()));
+                fields.putAll(Output.ordered("missing", read.missing(), "readTwice", read.twice()));
             }
             return fields;
         }
 
         /** The fields have names such as p999Ms for the service time, and responseP999Ms for another kind. */
-        static Map<String, Object> fields(Latencies latencies) {
+        public static Map<String, Object> fields(Latencies latencies) {
             Map<String, Object> fields = new LinkedHashMap<>();
             latencies.forEach((kind, us) -> {
-                for (String figure : kind == Kind.UNANSWERED ? List.<String>of() : FIGURES) {
+                for (String figure : kind == LatencyKind.UNANSWERED ? List.<String>of() : FIGURES) {
                     String name = figure.replace(".", "") + "Ms";
                     String prefixed = kind.tag + Character.toUpperCase(name.charAt(0)) + name.substring(1);
-                    fields.put(kind == Kind.SERVICE ? name : prefixed, Latencies.ms(us, figure));
+                    fields.put(kind == LatencyKind.SERVICE ? name : prefixed, Latencies.ms(us, figure));
                 }
             });
             return fields;
         }
     }
 
-    private static String format(String pattern, Object... values) {
-        return String.format(Locale.ROOT, pattern, values);
-    }
-
-    static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    private static Map<String, Object> ordered(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
-        }
-        return fields;
-    }
-
-    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+    // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /** Gives each value of the producer's acks setting one spelling. In Kafka, -1 means the same as "all". */
     public static final class Acks implements CommandLine.ITypeConverter<String> {
@@ -2783,7 +2844,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
+    // ---- Shared code, from the rest of scripts/lib/core ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -2831,7 +2892,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        List<String> read(String argument) {
+        protected List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
@@ -3384,7 +3445,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-        static List<Node> bootstrapNodes(Clients clients) {
+        public static List<Node> bootstrapNodes(Clients clients) {
             List<Node> typed = Endpoint.parse(clients.addresses());
             String lookup =
                     clients.properties().getProperty("client.dns.lookup", "").strip();
@@ -3663,7 +3724,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Kafka's response begins with its size, whose first byte is 0. */
-        static boolean respondsInPlaintext(Node node) {
+        public static boolean respondsInPlaintext(Node node) {
             return firstResponseByte(node) == 0;
         }
 
@@ -4700,7 +4761,7 @@ public class PerfTest implements Callable<Integer> {
         public Executor writer = Runnable::run;
 
         /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+        public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -4801,14 +4862,33 @@ public class PerfTest implements Callable<Integer> {
                 return OptionalInt.empty();
             }
         }
+
+        /** Returns the fields of an event or a JSON line, in the given order. */
+        public static Map<String, Object> ordered(Object... namesAndValues) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < namesAndValues.length; i += 2) {
+                fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+            }
+            return fields;
+        }
     }
 
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
+        /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+
+        /** Returns a phrase such as "1 record" or "2 records". */
+        public static String countOf(long count, String noun) {
+            return count + " " + noun + (count == 1 ? "" : "s");
+        }
+
+        /** Formats numbers in the same way in every locale. */
+        public static String format(String pattern, Object... values) {
+            return String.format(Locale.ROOT, pattern, values);
         }
     }
 
@@ -4915,10 +4995,10 @@ public class PerfTest implements Callable<Integer> {
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private List<String> expanded = List.of();
 
-        ArgumentExpander expander = new ArgumentExpander();
+        public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+        public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -5718,7 +5798,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Returns the width of the stream's terminal, if it has one. Picocli measures it, and falls back to 80. */
-        static OptionalInt columns(PrintWriter lines) {
+        public static OptionalInt columns(PrintWriter lines) {
             var help = new CommandLine.Model.UsageMessageSpec().autoWidth(true);
             return StandardStream.isTerminal(lines) ? OptionalInt.of(help.width()) : OptionalInt.empty();
         }

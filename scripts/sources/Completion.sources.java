@@ -9,9 +9,9 @@
 //SOURCES Health.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
+//SOURCES FindMaxRate.sources.java
 //SOURCES CheckTopic.sources.java
 //SOURCES ConsumerPerf.sources.java
-//SOURCES CompareSettings.sources.java
 //FILES completion.bash=../lib/core/cli/completion/completion.bash
 //FILES completion.fish=../lib/core/cli/completion/completion.fish
 //FILES jbang-catalog.json=../../jbang-catalog.json
@@ -36,6 +36,7 @@
 //SOURCES ../MergeLatency.java
 //SOURCES ../Nodes.java
 //SOURCES ../Outages.java
+//SOURCES ../PerfTest.java
 //SOURCES ../PowerOff.java
 //SOURCES ../ProbeCluster.java
 //SOURCES ../WatchLeaders.java

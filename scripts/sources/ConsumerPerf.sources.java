@@ -1,6 +1,5 @@
 // Generated for scripts/ConsumerPerf.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
-//SOURCES ../PerfTest.java
 //SOURCES ../lib/clients/perf/Consumption.java
 //SOURCES ../lib/clients/perf/RebalanceClock.java
 //SOURCES ../lib/clients/perf/RecordCheck.java
@@ -10,3 +9,11 @@
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/util/Phrases.java
+//SOURCES ../lib/steps/perftest/Formats.java
+//SOURCES ../lib/steps/perftest/Latencies.java
+//SOURCES ../lib/steps/perftest/LatencyKind.java
+//SOURCES ../lib/steps/perftest/LoadResult.java
+//SOURCES ../lib/steps/perftest/LoadSummary.java
+//SOURCES ../lib/steps/perftest/Objective.java
+//SOURCES ../lib/steps/perftest/ObjectiveParser.java

@@ -9,6 +9,9 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.TestLoads;
 import support.KnownServer;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -27,9 +30,9 @@ class CompareSettingsTest {
     private static TestCluster.Run run(List<String> asked, String args) {
         CompareSettings compare = new CompareSettings() {
             @Override
-            PerfTest.Summary load(String setting) {
+            LoadSummary load(String setting) {
                 asked.add(setting);
-                return FindMaxRateTest.summary(1000 - 3 * asked.size(), 1, 100 + 3 * asked.size());
+                return TestLoads.summary(1000 - 3 * asked.size(), 1, 100 + 3 * asked.size());
             }
         };
         return run(compare, args);
@@ -66,7 +69,7 @@ class CompareSettingsTest {
         List<String> topics = new ArrayList<>();
         CompareSettings compare = new CompareSettings() {
             @Override
-            PerfTest.Connector connector() {
+            Connector connector() {
                 return TestLoads.stubbed(
                         new KnownServer(50_000, 0) {
                             @Override
@@ -103,7 +106,7 @@ class CompareSettingsTest {
         private int delayMs;
 
         @Override
-        PerfTest.Connector connector() {
+        Connector connector() {
             return new TestLoads.Offline() {
                 @Override
                 public Producer<byte[], byte[]> producer(Properties properties) {
@@ -114,9 +117,9 @@ class CompareSettingsTest {
         }
 
         @Override
-        PerfTest.Summary load(String setting) throws Exception {
+        LoadSummary load(String setting) throws Exception {
             super.load(setting);
-            return FindMaxRateTest.summary(500, 1, delayMs);
+            return TestLoads.summary(500, 1, delayMs);
         }
     }
 
@@ -242,9 +245,9 @@ class CompareSettingsTest {
             private int asked;
 
             @Override
-            PerfTest.Summary load(String setting) throws InterruptedException {
+            LoadSummary load(String setting) throws InterruptedException {
                 if (++asked > loads) throw new InterruptedException();
-                return FindMaxRateTest.summary(1000 - 3 * asked, 1, setting.equals(faster) ? 8 : 16);
+                return TestLoads.summary(1000 - 3 * asked, 1, setting.equals(faster) ? 8 : 16);
             }
         };
     }

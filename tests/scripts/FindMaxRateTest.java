@@ -13,6 +13,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.Latencies;
+import scripts.lib.steps.perftest.LatencyKind;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.ObjectiveParser;
+import scripts.lib.steps.perftest.PerfVerdictTest;
+import scripts.lib.steps.perftest.TestLoads;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -49,7 +56,7 @@ class FindMaxRateTest {
     // ---- The rate and the backlog ----
 
     /** Returns a perf whose producer acknowledges this many records at once, and the others only after the load. */
-    private static PerfTest.Connector acknowledgingOnly(int count) {
+    private static Connector acknowledgingOnly(int count) {
         PerfVerdictTest.OnePartition producer = new PerfVerdictTest.OnePartition() {
             private final List<Callback> pending = new ArrayList<>();
 
@@ -78,7 +85,7 @@ class FindMaxRateTest {
         int acknowledged = 100;
         FindMaxRate find = new FindMaxRate() {
             @Override
-            PerfTest.Connector connector() {
+            Connector connector() {
                 return acknowledgingOnly(acknowledged);
             }
         };
@@ -126,25 +133,25 @@ class FindMaxRateTest {
     private static FindMaxRate.Loaded queue(double capacity, double rate, Duration time, double delayMs) {
         int n = (int) (rate * time.toMillis() / 1000);
         double[] served = new double[n];
-        PerfTest.Latencies all = latencies();
-        PerfTest.Latencies steady = latencies();
+        Latencies all = latencies();
+        Latencies steady = latencies();
         double free = 0;
         for (int i = 0; i < n; i++) {
             free = Math.max(free, i / rate) + 1 / capacity;
             served[i] = free + delayMs / 1000;
             long us = 1 + (long) ((free - i / rate) * 1e6 + delayMs * 1000);
-            all.get(PerfTest.Kind.SERVICE).recordValue(us);
-            if (i >= n / 5) steady.get(PerfTest.Kind.SERVICE).recordValue(us);
+            all.get(LatencyKind.SERVICE).recordValue(us);
+            if (i >= n / 5) steady.get(LatencyKind.SERVICE).recordValue(us);
         }
         double end = free + delayMs / 1000;
-        PerfTest.Summary rest = new PerfTest.Summary(end - n / 5.0 / rate, 1, steady, null, false, null);
-        PerfTest.Summary summary = new PerfTest.Summary(end, 1, all, null, false, rest);
+        LoadSummary rest = new LoadSummary(end - n / 5.0 / rate, 1, steady, null, false, null);
+        LoadSummary summary = new LoadSummary(end, 1, all, null, false, rest);
         return new FindMaxRate.Loaded(summary, backlog(served, rate, time.toMillis() / 1000.0));
     }
 
-    private static PerfTest.Latencies latencies() {
-        PerfTest.Latencies latencies = new PerfTest.Latencies();
-        latencies.put(PerfTest.Kind.SERVICE, new Histogram(1, 3_600_000_000L, 3));
+    private static Latencies latencies() {
+        Latencies latencies = new Latencies();
+        latencies.put(LatencyKind.SERVICE, new Histogram(1, 3_600_000_000L, 3));
         return latencies;
     }
 
@@ -167,8 +174,8 @@ class FindMaxRateTest {
         };
     }
 
-    private static String missed(String objective, PerfTest.Summary summary) {
-        return new PerfTest.ObjectiveParser().convert(objective).missed(summary).orElse(null);
+    private static String missed(String objective, LoadSummary summary) {
+        return new ObjectiveParser().convert(objective).missed(summary).orElse(null);
     }
 
     /** A growing queue meets this objective only for as long as one step lasts. */
@@ -181,7 +188,7 @@ class FindMaxRateTest {
             assertTrue(answer.confirmed(), what);
             assertTrue(answer.rate() <= 1.005 * capacity && answer.rate() >= 0.95 * capacity, what);
             assertTrue(answer.missed() > capacity && answer.missed() / answer.rate() <= 1.08, what);
-            PerfTest.Summary again =
+            LoadSummary again =
                     queue(capacity, answer.rate(), Duration.ofSeconds(20), 0).all();
             assertNull(missed("p99=400ms", again), what);
         }
@@ -241,20 +248,8 @@ class FindMaxRateTest {
     // ---- Computed latencies ----
 
     /** Returns a run at a rate for this many seconds, in which each record had this latency. */
-    static PerfTest.Summary summary(double rate, double seconds, double ms) {
-        return summary(rate, seconds, ms, null, null);
-    }
-
-    private static PerfTest.Summary summary(
-            double rate, double seconds, double ms, PerfTest.ReadBack read, PerfTest.Summary steady) {
-        PerfTest.Latencies latencies = new PerfTest.Latencies();
-        latencies.put(PerfTest.Kind.SERVICE, new Histogram(1, 10_000_000L, 2));
-        latencies.get(PerfTest.Kind.SERVICE).recordValueWithCount((long) (ms * 1000), (long) (rate * seconds));
-        return new PerfTest.Summary(seconds + ms / 1000, 1, latencies, read, false, steady);
-    }
-
     private static FindMaxRate.Loaded loaded(double rate, boolean holds) {
-        return new FindMaxRate.Loaded(summary(rate, 10, holds ? 10 : 500), List.of());
+        return new FindMaxRate.Loaded(TestLoads.summary(rate, 10, holds ? 10 : 500), List.of());
     }
 
     /** Returns a search with computed loads: above the capacity, read anew for each, the objective is missed. */
@@ -450,7 +445,7 @@ class FindMaxRateTest {
             Loaded load(double rate, Duration time) {
                 Utils.sleep(100);
                 boolean holds = (int) (rate / 1000 % 2) == 0; // never converges
-                return new Loaded(summary(rate, 10, holds ? 0 : 500), List.of());
+                return new Loaded(TestLoads.summary(rate, 10, holds ? 0 : 500), List.of());
             }
         };
 
@@ -485,12 +480,12 @@ class FindMaxRateTest {
 
     @Test
     void whatIsNotReadBackIsAMissAtAnyRate() throws Exception {
-        PerfTest.ReadBack read = new PerfTest.ReadBack(999, 100, 1, 1, 0);
+        LoadSummary.ReadBack read = new LoadSummary.ReadBack(999, 100, 1, 1, 0);
         FindMaxRate find = new FindMaxRate() {
             @Override
             Loaded load(double rate, Duration time) {
-                PerfTest.Summary steady = summary(rate, 8, 10);
-                return new Loaded(FindMaxRateTest.summary(rate, 10, 10, read, steady), List.of());
+                LoadSummary steady = TestLoads.summary(rate, 8, 10);
+                return new Loaded(TestLoads.summary(rate, 10, 10, read, steady), List.of());
             }
         };
         FindMaxRate.Answer answer =
@@ -503,11 +498,11 @@ class FindMaxRateTest {
     void aRunWhoseReadingFindsNothingMissesAllRecords() throws Exception {
         FindMaxRate find = new FindMaxRate() {
             @Override
-            PerfTest.Connector connector() {
+            Connector connector() {
                 return TestLoads.stubbed(new PerfVerdictTest.OnePartition(), PerfVerdictTest.consumer());
             }
         };
-        PerfTest.Summary all = configured(find, TestCluster.with(SEARCH, "--e2e", "--timeout", "500ms"))
+        LoadSummary all = configured(find, TestCluster.with(SEARCH, "--e2e", "--timeout", "500ms"))
                 .load(100, Duration.ofSeconds(1))
                 .all();
         assertTrue(all.records() > 0, "records were sent");
@@ -541,7 +536,7 @@ class FindMaxRateTest {
         FindMaxRate find = new FindMaxRate() {
             @Override
             Loaded load(double rate, Duration time) {
-                return new Loaded(summary(rate, 5, 10_000), List.of());
+                return new Loaded(TestLoads.summary(rate, 5, 10_000), List.of());
             }
         };
         find.mostSteps = 1;

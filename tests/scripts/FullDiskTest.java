@@ -19,6 +19,9 @@ import scripts.lib.clients.group.MemberLedger;
 import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.cluster.embedded.OursTest;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.RangeLedger;
+import scripts.lib.steps.perftest.TestLoads;
 import support.ChildArchive;
 import support.KnownProducer;
 import support.TestCluster;
@@ -131,12 +134,12 @@ class FullDiskTest {
 
     private static void whatIsCutOffIsIncomplete() throws Exception {
         Path load = disk.resolve("load.jsonl"), ledger = disk.resolve("run.jsonl"), log = disk.resolve("old.hlog");
-        PerfTest.Ledger ranges = new PerfTest.Ledger(load, 1, "t", "id", new Properties());
-        PerfTest.Ledger.Part part = ranges.part();
+        RangeLedger ranges = new RangeLedger(load, 1, "t", "id", new Properties());
+        RangeLedger.Part part = ranges.part();
         part.acknowledged(0, 1);
         ranges.checkpoint();
         LongStream.range(2, 2000).forEach(n -> part.acknowledged(0, 2 * n));
-        assertFull("--ledger " + load, () -> ranges.finish(new PerfTest.Ledger.End(0, 0, 1000)));
+        assertFull("--ledger " + load, () -> ranges.finish(new RangeLedger.End(0, 0, 1000)));
         Map<String, LoadChecker> checkers = new TreeMap<>();
         LoadLedger.read(load.toFile(), checkers);
         assertTrue(
@@ -175,7 +178,7 @@ class FullDiskTest {
         }
     }
 
-    private static PerfTest.Connector connector() {
+    private static Connector connector() {
         return TestLoads.stubbed(new KnownProducer(-1, null), null);
     }
 }

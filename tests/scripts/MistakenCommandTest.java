@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.steps.perftest.PayloadFile;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -210,6 +211,6 @@ class MistakenCommandTest {
         Path file = Files.writeString(
                 directory.resolve("payloads"), text.replace("R", "\r").replace("N", "\n"));
 
-        assertEquals(records, PerfTest.readPayloads(file, PerfTest.LINE_BREAK).length);
+        assertEquals(records, PayloadFile.readPayloads(file, PayloadFile.LINE_BREAK).length);
     }
 }

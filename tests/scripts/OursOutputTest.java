@@ -20,6 +20,8 @@ import scripts.lib.cluster.embedded.OursTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.steps.perftest.RangeLedger;
+import scripts.lib.steps.perftest.ResultFiles;
 import support.TestCluster;
 
 /** Proves that scripts write into no folder, and replace no file, link or pipe, that is not theirs. No cluster. */
@@ -136,16 +138,16 @@ class OursOutputTest {
                 TestCluster.Run perf = load(option, file).exits(2);
                 assertTrue(perf.err().startsWith(file + " wasn't written by " + option), perf.err());
             }
-        PerfTest.requireReplaceable(
+        ResultFiles.requireReplaceable(
                 OursTest.file(temp.resolve("perf.hlog"), "#[kraft-lab perf: values in microseconds]\n"),
                 "#[kraft-lab perf",
                 "--hdr-log");
         String ours = "#[kraft-lab perf: values in microseconds]\n", format = "#[Histogram log format version 1.3]\n";
         Path ofFirstRelease = OursTest.file(temp.resolve("first.hlog"), format + ours);
-        PerfTest.requireReplaceable(ofFirstRelease, "#[kraft-lab perf", "--hdr-log");
+        ResultFiles.requireReplaceable(ofFirstRelease, "#[kraft-lab perf", "--hdr-log");
         Path ofAnother = OursTest.file(temp.resolve("ycsb.hlog"), format + "#[StartTime: 1 (seconds since epoch)]\n");
         assertEquals(2, load("--hdr-log", ofAnother).code(), "a log of another program");
-        PerfTest.requireReplaceable(Path.of("/dev/null"), "#[", "--hdr-log");
+        ResultFiles.requireReplaceable(Path.of("/dev/null"), "#[", "--hdr-log");
         assertEquals(2, load("--ledger", temp).code(), "a folder");
         assertThrows(Cli.Exit.class, () -> MergeLatency.requireReplaceable(theirs, "Value", "--percentiles"));
         assertEquals("theirs", Files.readString(theirs));
@@ -199,12 +201,12 @@ class OursOutputTest {
         pipe(pipe);
         Process reader = new ProcessBuilder("cat", pipe.toString()).start();
         try {
-            PerfTest.Ledger ledger = new PerfTest.Ledger(pipe, 1, "t", "id", new Properties());
-            PerfTest.Ledger.Part part = ledger.part();
+            RangeLedger ledger = new RangeLedger(pipe, 1, "t", "id", new Properties());
+            RangeLedger.Part part = ledger.part();
             ledger.checkpoint();
             part.acknowledged(0, 7);
             ledger.checkpoint();
-            ledger.finish(new PerfTest.Ledger.End(0, 0, 1000));
+            ledger.finish(new RangeLedger.End(0, 0, 1000));
             List<String> lines = new String(reader.getInputStream().readAllBytes(), UTF_8)
                     .lines()
                     .toList();

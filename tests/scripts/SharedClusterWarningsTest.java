@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.TestLoads;
 import support.KnownServer;
 import support.PlantedBrokers;
 import support.Terminal;
@@ -107,7 +109,7 @@ class SharedClusterWarningsTest {
 
     @Test
     void warnsAboutAutoCreatedTopicAndPrintsDeleteCommand() {
-        PerfTest.Connector perf = new PerfTest.Connector() {
+        Connector perf = new Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KnownServer(1_000, 0);

@@ -91,7 +91,7 @@ public class ScreenTest {
         assertEquals(
                 List.of("? s left", "30 s left", "3 min left", "0 s left"),
                 Stream.of(new double[] {0, 5}, new double[] {0.25, 10}, new double[] {0.1, 15}, new double[] {1, 10})
-                        .map(x -> PerfTest.Terminal.left(x[0], x[1]))
+                        .map(x -> scripts.lib.core.cli.Terminal.left(x[0], x[1]))
                         .toList());
     }
 

@@ -192,7 +192,7 @@ public class Cli extends ExitCodes {
         }
 
         public void emit(String type, Object... pairs) {
-            emit(type, toMap(pairs));
+            emit(type, ordered(pairs));
         }
 
         /** Emits an event whose type follows from the record's name. See {@link EventRecords}. */
@@ -259,7 +259,7 @@ public class Cli extends ExitCodes {
         }
 
         public Properties client(Object... pairs) {
-            return clients().propertiesWith(toMap(pairs));
+            return clients().propertiesWith(ordered(pairs));
         }
 
         public String protocol() {
@@ -274,14 +274,6 @@ public class Cli extends ExitCodes {
         public void nameCluster(Properties client) {
             options.clientsFor(client);
             options.announceCluster(this::sayOnce);
-        }
-
-        private static Map<String, Object> toMap(Object... pairs) {
-            Map<String, Object> map = new LinkedHashMap<>();
-            for (int i = 0; i < pairs.length; i += 2) {
-                map.put((String) pairs[i], pairs[i + 1]);
-            }
-            return map;
         }
     }
 

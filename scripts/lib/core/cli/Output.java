@@ -187,4 +187,13 @@ public class Output {
             return OptionalInt.empty();
         }
     }
+
+    /** Returns the fields of an event or a JSON line, in the given order. */
+    public static Map<String, Object> ordered(Object... namesAndValues) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return fields;
+    }
 }

@@ -41,7 +41,7 @@ public final class Terminal {
     }
 
     /** Returns the width of the stream's terminal, if it has one. Picocli measures it, and falls back to 80. */
-    static OptionalInt columns(PrintWriter lines) {
+    public static OptionalInt columns(PrintWriter lines) {
         var help = new CommandLine.Model.UsageMessageSpec().autoWidth(true);
         return StandardStream.isTerminal(lines) ? OptionalInt.of(help.width()) : OptionalInt.empty();
     }

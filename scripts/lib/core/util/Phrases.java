@@ -19,4 +19,14 @@ public final class Phrases {
     public static String commas(Collection<?> values) {
         return values.stream().map(String::valueOf).collect(joining(","));
     }
+
+    /** Returns a phrase such as "1 record" or "2 records". */
+    public static String countOf(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    /** Formats numbers in the same way in every locale. */
+    public static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
 }

@@ -5,12 +5,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.PerfTest;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.connection.Clients;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.Formats;
+import scripts.lib.steps.perftest.LoadEvents;
+import scripts.lib.steps.perftest.LoadSettings;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.LoadTest;
 
 /** Runs the lab's load test step, with the options of the original lab. */
 public final class LabLoadTest {
@@ -42,8 +48,8 @@ public final class LabLoadTest {
                 journal.text("load.title"), "perf " + options + " --hdr-log " + LATENCY_LOG + " --ledger " + LEDGER);
         journal.ask("load.question");
 
-        PerfTest.Summary summary = send(records);
-        journal.line(PerfTest.Formats.summaryLine(summary, ""));
+        LoadSummary summary = send(records);
+        journal.line(Formats.summaryLine(summary, ""));
         if (summary.failed() > 0) {
             journal.say("load.failed", summary.failed());
         }
@@ -55,21 +61,21 @@ public final class LabLoadTest {
         journal.end(journal.text("load.means", summary.recordsPerSec(), summary.mbPerSec()));
     }
 
-    private PerfTest.Summary send(long records) throws Exception {
+    private LoadSummary send(long records) throws Exception {
         Cli.Common connection = cluster.connection("perf", cluster.common.err, journal::record);
-        PerfTest.Clients clients = connection.clients(PerfTest.Clients::new);
+        Clients clients = connection.clients();
         clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
         ClientHints.checkSpelling(clients.properties(), connection::say);
 
-        PerfTest.Settings settings = settings(records);
-        var events = new PerfTest.Events(clients, connection.options.commandConfig, settings.pace(), connection::say) {
+        LoadSettings settings = settings(records);
+        var events = new LoadEvents(clients, connection.options.commandConfig, settings.pace(), connection::say) {
             @Override
             protected void emit(String type, Map<String, Object> fields) {
                 connection.emit(type, fields);
             }
         };
 
-        PerfTest.Summary summary = new PerfTest.LoadTest(new PerfTest.Connector(), clients, settings, events)
+        LoadSummary summary = new LoadTest(new Connector(), clients, settings, events)
                 .measure()
                 .summary();
         if (summary.interrupted()) {
@@ -81,12 +87,12 @@ public final class LabLoadTest {
         return summary;
     }
 
-    private PerfTest.Settings settings(long records) {
-        var recording = new PerfTest.Recording(
-                PerfTest.Recording.DEFAULT.interval(),
+    private LoadSettings settings(long records) {
+        var recording = new LoadSettings.Recording(
+                LoadSettings.Recording.DEFAULT.interval(),
                 Optional.of(folder.file(LATENCY_LOG)),
                 Optional.of(folder.file(LEDGER)));
-        var pace = new PerfTest.Pace(UNTHROTTLED, records, PerfTest.Pace.FOREVER, 0, Optional.empty());
-        return new PerfTest.Settings(PerfTest.Workload.of(TOPIC, RECORD_BYTES), pace, recording);
+        var pace = new LoadSettings.Pace(UNTHROTTLED, records, LoadSettings.Pace.FOREVER, 0, Optional.empty());
+        return new LoadSettings(LoadSettings.Workload.of(TOPIC, RECORD_BYTES), pace, recording);
     }
 }

@@ -17,9 +17,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.PerfTest;
-import scripts.PerfVerdictTest;
-import scripts.TestLoads;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.Formats;
+import scripts.lib.steps.perftest.Latencies;
+import scripts.lib.steps.perftest.LoadSummary;
+import scripts.lib.steps.perftest.PerfVerdictTest;
+import scripts.lib.steps.perftest.TestLoads;
 import support.KnownProducer;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -160,9 +163,9 @@ class PerfJudgedTest {
         }
     }
 
-    private static PerfTest.Summary interrupted(Silent producer, String args) throws Exception {
-        PerfTest.Connector perf = TestLoads.stubbed(producer, null);
-        FutureTask<PerfTest.Summary> run = new FutureTask<>(() -> TestLoads.measure(perf, args));
+    private static LoadSummary interrupted(Silent producer, String args) throws Exception {
+        Connector perf = TestLoads.stubbed(producer, null);
+        FutureTask<LoadSummary> run = new FutureTask<>(() -> TestLoads.measure(perf, args));
         Thread thread = new Thread(run);
         thread.start();
         producer.awaitSilence();
@@ -179,7 +182,7 @@ class PerfJudgedTest {
                 String what = rate + (blocks ? ", send() blocked" : "");
                 Path log = folder.resolve("x" + rate + blocks + ".hlog");
                 Silent producer = new Silent(100, blocks);
-                PerfTest.Summary s = interrupted(
+                LoadSummary s = interrupted(
                         producer,
                         "--topic t --num-records 100000000 --record-size 10 --throughput " + rate + " --hdr-log "
                                 + log);
@@ -187,11 +190,9 @@ class PerfJudgedTest {
                 Histogram judged = s.response();
                 assertTrue(judged.getTotalCount() > 250, what + ": " + judged.getTotalCount());
                 assertTrue(
-                        PerfTest.Latencies.ms(judged, "max") > 900,
-                        what + ": they waited 300 ms and while it closed: " + PerfTest.Latencies.ms(judged, "max"));
-                assertTrue(
-                        PerfTest.Latencies.ms(judged, "p50") > 600,
-                        what + ": most of them: " + PerfTest.Latencies.ms(judged, "p50"));
+                        Latencies.ms(judged, "max") > 900,
+                        what + ": they waited 300 ms and while it closed: " + Latencies.ms(judged, "max"));
+                assertTrue(Latencies.ms(judged, "p50") > 600, what + ": most of them: " + Latencies.ms(judged, "p50"));
                 assertEquals(
                         judged.getTotalCount(),
                         logged(log)
@@ -199,14 +200,14 @@ class PerfJudgedTest {
                                 .getTotalCount(),
                         what + ": and in the log");
                 long left = producer.left.size();
-                assertEquals(left, PerfTest.Formats.fields(s).getOrDefault("outstanding", left), what);
+                assertEquals(left, Formats.fields(s).getOrDefault("outstanding", left), what);
             }
     }
 
     @Test
     void whatIsOutstandingIsSaid() throws Exception {
         Silent producer = new Silent(100, false);
-        PerfTest.Connector perf = TestLoads.stubbed(producer, null);
+        Connector perf = TestLoads.stubbed(producer, null);
         StringWriter out = new StringWriter(), err = new StringWriter();
         FutureTask<Integer> run = new FutureTask<>(() -> TestLoads.run(
                 perf, new PrintWriter(out), new PrintWriter(err), (LOAD + "--num-records 1000000").split(" +")));

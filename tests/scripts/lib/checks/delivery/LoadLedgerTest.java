@@ -10,10 +10,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CheckDelivery;
-import scripts.PerfTest;
 import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.ExitCodes.Exit;
+import scripts.lib.steps.perftest.RangeLedger;
+import scripts.lib.steps.perftest.ResultFiles;
 import support.TestCluster;
 
 /**
@@ -24,14 +26,14 @@ class LoadLedgerTest {
     @TempDir
     Path folder;
 
-    private PerfTest.Ledger perf(boolean transactional) throws IOException {
+    private RangeLedger perf(boolean transactional) throws IOException {
         Properties producer = new Properties();
         if (transactional) producer.put("transactional.id", "x");
-        return new PerfTest.Ledger(folder.resolve("load.jsonl"), 1, "t", "id", producer);
+        return new RangeLedger(folder.resolve("load.jsonl"), 1, "t", "id", producer);
     }
 
-    private LoadChecker written(PerfTest.Ledger ledger) throws Exception {
-        ledger.finish(new PerfTest.Ledger.End(0, 0, 1000));
+    private LoadChecker written(RangeLedger ledger) throws Exception {
+        ledger.finish(new RangeLedger.End(0, 0, 1000));
         return read().values().iterator().next();
     }
 
@@ -107,8 +109,8 @@ class LoadLedgerTest {
 
     @Test
     void offsetsThatAdjoinAreOneRangeWhoeverWroteThem() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part a = ledger.part(), b = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part a = ledger.part(), b = ledger.part();
         for (long offset = 0; offset < 30; offset++)
             (offset / 5 % 2 == 0 ? a : b).acknowledged(2, offset); // batches in turn
         for (long offset : new long[] {105, 106, 100, 101, 102, 103, 104, 200})
@@ -130,8 +132,8 @@ class LoadLedgerTest {
     void ledgersInOneFileAreReadAsTheyWere() throws Exception {
         String both = "";
         for (long first : new long[] {0, 10}) {
-            PerfTest.Ledger ledger = perf(false);
-            PerfTest.Ledger.Part part = ledger.part();
+            RangeLedger ledger = perf(false);
+            RangeLedger.Part part = ledger.part();
             for (long offset = first; offset < first + 10; offset++) part.acknowledged(0, offset);
             written(ledger);
             both += text();
@@ -148,8 +150,8 @@ class LoadLedgerTest {
 
     @Test
     void inATransactionNothingIsAcknowledgedBeforeItIsCommitted() throws Exception {
-        PerfTest.Ledger ledger = perf(true);
-        PerfTest.Ledger.Part part = ledger.part();
+        RangeLedger ledger = perf(true);
+        RangeLedger.Part part = ledger.part();
         for (long offset = 0; offset < 10; offset++) part.acknowledged(0, offset);
         part.committed();
         for (long offset = 11; offset < 20; offset++) part.acknowledged(0, offset);
@@ -162,8 +164,8 @@ class LoadLedgerTest {
 
     @Test
     void whileTheRunGoesOnItIsKnownHowFarItWas() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part part = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part part = ledger.part();
         for (long offset = 0; offset < 10; offset++) part.acknowledged(0, offset);
         ledger.checkpoint();
         assertTrue(text().contains("\"last\":9,") && !text().contains("\"end\""), text());
@@ -178,7 +180,7 @@ class LoadLedgerTest {
     @Test
     void aFileThatIsNoLedgerOfPerfIsLeftAsItIs() throws Exception {
         Path file = Files.writeString(folder.resolve("load.jsonl"), "{\"ledger\":2}\n");
-        assertEquals(2, assertThrows(PerfTest.Exit.class, () -> requireReplaceable(file)).code);
+        assertEquals(2, assertThrows(Exit.class, () -> requireReplaceable(file)).code);
         assertEquals("{\"ledger\":2}\n", Files.readString(file));
         Files.delete(file);
         requireReplaceable(file);
@@ -188,7 +190,7 @@ class LoadLedgerTest {
     }
 
     private static void requireReplaceable(Path file) throws IOException {
-        PerfTest.requireReplaceable(file, PerfTest.Ledger.BEGINNING, "--ledger");
+        ResultFiles.requireReplaceable(file, RangeLedger.BEGINNING, "--ledger");
     }
 
     // ---- Compared ----
@@ -227,8 +229,8 @@ class LoadLedgerTest {
 
     @Test
     void whatIsLaterThanTheRunHasTakenThePlaceOfWhatIsLost() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part part = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part part = ledger.part();
         for (long offset = 0; offset < 4; offset++) part.acknowledged(0, offset);
         LoadChecker ranges = written(ledger); // up to 1000
         log(ranges, 2, 0, 1);
@@ -309,8 +311,8 @@ class LoadLedgerTest {
      */
     @Test
     void anOffsetThatOneRunWasToldTwiceIsOfALostRecord() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part part = ledger.part(), other = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part part = ledger.part(), other = ledger.part();
         for (long offset = 0; offset < 1000; offset++) part.acknowledged(0, offset);
         for (long offset = 500; offset < 1200; offset++) part.acknowledged(0, offset);
         ledger.checkpoint();
@@ -334,8 +336,8 @@ class LoadLedgerTest {
 
     @Test
     void whatSeveralRangesHaveInCommonWithANewOneIsCountedOfEach() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part part = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part part = ledger.part();
         for (long offset : new long[] {0, 1, 2, 5, 6, 9, 1, 2, 3, 4, 5, 6, 6, 20}) part.acknowledged(0, offset);
         LoadChecker ranges = written(ledger);
         assertTrue(text().contains("\"acknowledged\":14,\"twice\":5,"), text());
@@ -345,8 +347,8 @@ class LoadLedgerTest {
 
     @Test
     void aDamagedOrShortenedLedgerIsIncomplete() throws Exception {
-        PerfTest.Ledger ledger = perf(false);
-        PerfTest.Ledger.Part part = ledger.part();
+        RangeLedger ledger = perf(false);
+        RangeLedger.Part part = ledger.part();
         for (long offset : new long[] {0, 1, 3}) part.acknowledged(0, offset);
         written(ledger);
         String whole = text(), range = "{\"topic\":\"t\",\"partition\":0,\"first\":3,\"last\":3,\"count\":1}\n";

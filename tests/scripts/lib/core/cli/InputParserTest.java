@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import scripts.CrashTest;
 import scripts.FindController;
-import scripts.PerfTest;
+import scripts.lib.steps.perftest.PayloadFile;
 import support.TestCluster;
 
 /** Tests the parsing of numbers, sizes and node names, and the size limit for payload files. */
@@ -168,7 +168,7 @@ class InputParserTest {
             sparseFile.setLength(maxBytes + 1);
         }
 
-        Exception error = assertThrows(IOException.class, () -> PerfTest.readPayloads(file.toPath(), "\n"));
+        Exception error = assertThrows(IOException.class, () -> PayloadFile.readPayloads(file.toPath(), "\n"));
 
         assertEquals("the file is larger than " + (maxBytes >> 20) + " MB", error.getMessage());
     }
@@ -195,6 +195,6 @@ class InputParserTest {
 
     /** Runs in the child JVM, and prints the number of payloads in a file. */
     public static void main(String... args) throws IOException {
-        System.out.print(PerfTest.readPayloads(Path.of(args[0]), "\r?\n").length);
+        System.out.print(PayloadFile.readPayloads(Path.of(args[0]), "\r?\n").length);
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import scripts.PerfTest;
+import scripts.lib.steps.perftest.PayloadFile;
 import support.TestCluster;
 
 /** Tests that text is read correctly in each supported encoding, from gzip files, and from pipes. */
@@ -145,15 +145,15 @@ class TextFileTest {
     void preservesPayloadBytesExceptForUtf16() throws Exception {
         Path file = directory.resolve("payloads");
         Files.write(file, "\u00fc\r\n\u00e4".getBytes(ISO_8859_1));
-        assertArrayEquals(new byte[][] {{(byte) 0xfc}, {(byte) 0xe4}}, PerfTest.readPayloads(file, "\r?\n"));
+        assertArrayEquals(new byte[][] {{(byte) 0xfc}, {(byte) 0xe4}}, PayloadFile.readPayloads(file, "\r?\n"));
 
         Files.write(file, new byte[] {0, 1, '\n', 2});
-        assertArrayEquals(new byte[][] {{0, 1}, {2}}, PerfTest.readPayloads(file, "\r?\n"));
+        assertArrayEquals(new byte[][] {{0, 1}, {2}}, PayloadFile.readPayloads(file, "\r?\n"));
 
         Files.write(file, "\ufeff\u00fc\n\u00e4".getBytes(UTF_16LE));
         assertArrayEquals(
                 new byte[][] {"\u00fc".getBytes(UTF_8), "\u00e4".getBytes(UTF_8)},
-                PerfTest.readPayloads(file, "\r?\n"));
+                PayloadFile.readPayloads(file, "\r?\n"));
     }
 
     @Test

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -20,15 +20,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.PerfTest.Kind;
-import scripts.PerfTest.Pace;
-import scripts.PerfTest.Summary;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Tests the engine of perf without a command line, and the table of its latencies. */
 class PerfEngineTest {
     private static final int RECORD_BYTES = 1_000;
     private static final int UNLIMITED = -1;
-    private static final PerfTest.Listener QUIET = new PerfTest.Listener() {};
+    private static final LoadListener QUIET = new LoadListener() {};
 
     private long sends;
     private Optional<Path> ledger = Optional.empty();
@@ -42,12 +42,12 @@ class PerfEngineTest {
         }
     };
 
-    private Summary measure(Pace pace, PerfTest.Listener listener) throws Exception {
-        var workload = PerfTest.Workload.of("t", RECORD_BYTES);
-        var recording = new PerfTest.Recording(Duration.ofMillis(1), Optional.empty(), ledger);
-        var settings = new PerfTest.Settings(workload, pace, recording);
-        var clients = new PerfTest.Clients(new Properties(), Duration.ofMinutes(1), "the mock");
-        return new PerfTest.LoadTest(TestLoads.stubbed(producer, null), clients, settings, listener)
+    private LoadSummary measure(LoadSettings.Pace pace, LoadListener listener) throws Exception {
+        var workload = LoadSettings.Workload.of("t", RECORD_BYTES);
+        var recording = new LoadSettings.Recording(Duration.ofMillis(1), Optional.empty(), ledger);
+        var settings = new LoadSettings(workload, pace, recording);
+        var clients = new Clients(new Properties(), Duration.ofMinutes(1), "the mock");
+        return new LoadTest(TestLoads.stubbed(producer, null), clients, settings, listener)
                 .measure()
                 .summary();
     }
@@ -55,10 +55,10 @@ class PerfEngineTest {
     /** Acknowledgements keep arriving while each interval ends. */
     @Test
     void anIntervalCountsTheBytesOfExactlyItsRecords() throws Exception {
-        List<Summary> intervals = new ArrayList<>();
-        var listener = new PerfTest.Listener() {
+        List<LoadSummary> intervals = new ArrayList<>();
+        var listener = new LoadListener() {
             @Override
-            public void onInterval(PerfTest.Interval interval) throws InterruptedException {
+            public void onInterval(LoadSummary.Interval interval) throws InterruptedException {
                 intervals.add(interval.summary());
                 if (intervals.size() == 20) {
                     throw new InterruptedException();
@@ -66,7 +66,9 @@ class PerfEngineTest {
             }
         };
 
-        Summary run = measure(new Pace(UNLIMITED, Long.MAX_VALUE, Pace.FOREVER, 0, Optional.empty()), listener);
+        LoadSummary run = measure(
+                new LoadSettings.Pace(UNLIMITED, Long.MAX_VALUE, LoadSettings.Pace.FOREVER, 0, Optional.empty()),
+                listener);
 
         intervals.forEach(interval -> assertEquals(interval.records() * RECORD_BYTES, interval.bytes()));
         assertEquals(List.of(sends, sends * RECORD_BYTES), List.of(run.records(), run.bytes()));
@@ -75,22 +77,24 @@ class PerfEngineTest {
 
     @Test
     void separatesTheWarmupFromTheSteadyState() throws Exception {
-        Summary run = measure(new Pace(10_000, 100, Pace.FOREVER, 30, Optional.empty()), QUIET);
+        LoadSummary run =
+                measure(new LoadSettings.Pace(10_000, 100, LoadSettings.Pace.FOREVER, 30, Optional.empty()), QUIET);
 
-        assertEquals(100, run.latencies().count(Kind.RESPONSE));
+        assertEquals(100, run.latencies().count(LatencyKind.RESPONSE));
         assertEquals(70, run.steady().records());
         assertEquals(70 * RECORD_BYTES, run.steady().bytes());
     }
 
     @Test
     void sendsNothingIfItConnectsAfterTheStart(@TempDir Path directory) throws Exception {
-        String earlierRun = PerfTest.Ledger.BEGINNING + "1}\n";
+        String earlierRun = RangeLedger.BEGINNING + "1}\n";
         ledger = Optional.of(Files.writeString(directory.resolve("ledger"), earlierRun));
-        Pace late = new Pace(UNLIMITED, 1, Pace.FOREVER, 0, Optional.of(Instant.EPOCH));
+        LoadSettings.Pace late =
+                new LoadSettings.Pace(UNLIMITED, 1, LoadSettings.Pace.FOREVER, 0, Optional.of(Instant.EPOCH));
 
-        var exit = assertThrows(PerfTest.Exit.class, () -> measure(late, QUIET));
+        var exit = assertThrows(Exit.class, () -> measure(late, QUIET));
 
-        assertEquals(PerfTest.USAGE, exit.code);
+        assertEquals(Cli.USAGE, exit.code);
         assertTrue(exit.getMessage().contains("passed while perf was connecting"), exit.getMessage());
         assertEquals(0, sends);
         assertEquals(earlierRun, Files.readString(ledger.get()));
@@ -101,7 +105,7 @@ class PerfEngineTest {
     @Test
     void reportsEachSilenceOnceAndOnlyWhileRecordsWait() {
         long second = Duration.ofSeconds(1).toNanos();
-        var silence = new PerfTest.Silence();
+        var silence = new Silence();
 
         assertFalse(silence.hasBegun(60 * second, 0, 1));
         assertFalse(silence.hasBegun(64 * second, 0, 1));
@@ -114,9 +118,9 @@ class PerfEngineTest {
 
     @Test
     void theTableStaysAlignedAndInventsNoFigures() {
-        var latencies = new PerfTest.Latencies(Kind.SERVICE, Kind.RESPONSE, Kind.FAILED);
-        latencies.get(Kind.RESPONSE).recordValueWithCount(12_345_000, 1_000_000_000);
-        latencies.get(Kind.FAILED).recordValue(1_500);
+        var latencies = new Latencies(LatencyKind.SERVICE, LatencyKind.RESPONSE, LatencyKind.FAILED);
+        latencies.get(LatencyKind.RESPONSE).recordValueWithCount(12_345_000, 1_000_000_000);
+        latencies.get(LatencyKind.FAILED).recordValue(1_500);
 
         assertEquals(
                 List.of(
@@ -124,6 +128,6 @@ class PerfEngineTest {
                         "service               0       -       -       -       -       -       -       -",
                         "response     1000000000   12341   12345   12345   12345   12345   12345   12345",
                         "failed                1    1.50    1.50    1.50    1.50    1.50    1.50    1.50"),
-                PerfTest.Formats.table(latencies));
+                Formats.table(latencies));
     }
 }

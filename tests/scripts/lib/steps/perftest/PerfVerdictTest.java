@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -60,14 +60,14 @@ public class PerfVerdictTest {
     }
 
     /** Returns a consumer that has nothing to read. */
-    static MockConsumer<byte[], byte[]> consumer() {
+    public static MockConsumer<byte[], byte[]> consumer() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("latest");
         consumer.updateEndOffsets(Map.of(P, 0L));
         return consumer;
     }
 
     /** Runs perf with clients of a test's own. */
-    public static TestCluster.Run run(PerfTest.Connector perf, String args) {
+    public static TestCluster.Run run(Connector perf, String args) {
         return TestCluster.run(
                 (out, err, words) -> TestLoads.run(perf, out, err, words),
                 args.trim().split(" +"));
@@ -94,7 +94,7 @@ public class PerfVerdictTest {
     @Test
     void whatHasConnectedIsClosedWhenAnotherClientCannot() {
         List<OnePartition> producers = new ArrayList<>();
-        PerfTest.Connector perf = new TestLoads.Offline() {
+        Connector perf = new TestLoads.Offline() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 producers.add(new OnePartition() {
@@ -151,7 +151,7 @@ public class PerfVerdictTest {
                 return super.send(record, callback);
             }
         };
-        PerfTest.Connector perf = TestLoads.stubbed(stub, null);
+        Connector perf = TestLoads.stubbed(stub, null);
         String load = "--topic t --duration 1s --throughput 1e12 --record-size 10";
 
         Histogram response = assertTimeoutPreemptively(TestCluster.PATIENCE, () -> TestLoads.measure(perf, load))
@@ -170,7 +170,7 @@ public class PerfVerdictTest {
     /** One of two producers is blocked: its share of the warm-up counts as warm-up. */
     @Test
     void whatCouldNotBeSentIsCountedInItsPhase() throws Exception {
-        PerfTest.Connector perf = new TestLoads.Offline() {
+        Connector perf = new TestLoads.Offline() {
             private int producers;
 
             @Override
@@ -187,7 +187,7 @@ public class PerfVerdictTest {
                 };
             }
         };
-        PerfTest.Summary s = TestLoads.measure(
+        LoadSummary s = TestLoads.measure(
                 perf,
                 "--topic t --duration 1s --throughput 20000 --record-size 10 --producers 2 --warmup-records 6001");
         assertEquals(
@@ -256,7 +256,7 @@ public class PerfVerdictTest {
         assertEquals(Cli.ALL_FAILED, runWithClosedPipe(TestLoads.stubbed(rejecting, null)));
     }
 
-    private static int runWithClosedPipe(PerfTest.Connector connector, String... options) {
+    private static int runWithClosedPipe(Connector connector, String... options) {
         PrintWriter closed = new PrintWriter(new StringWriter()) {
             @Override
             public boolean checkError() {

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -10,6 +10,7 @@ import org.HdrHistogram.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.*;
+import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.KnownProducer;
@@ -46,12 +47,12 @@ class PerfBrokerTest {
         int n = 5_000;
         double[] acknowledgedMs = new double[n];
         Path log = folder.resolve("x.hlog");
-        PerfTest.Connector perf = perfThatPauses(pid, acknowledgedMs);
+        Connector perf = perfThatPauses(pid, acknowledgedMs);
         String load = "--topic " + topic + " --num-records " + n + " --throughput 1000 --record-size 200";
         String more =
                 " -b " + Cli.Common.LAB_NODES + " --hdr-log " + log + " --command-property acks=1 buffer.memory=262144";
 
-        PerfTest.Summary s = TestLoads.measure(perf, load + more);
+        LoadSummary s = TestLoads.measure(perf, load + more);
         assertEquals(n, s.records());
 
         // With one producer and one partition, the offset is the record's number.
@@ -71,8 +72,8 @@ class PerfBrokerTest {
     }
 
     /** Returns a connector whose producer pauses a process once, and notes when each callback has returned. */
-    private static PerfTest.Connector perfThatPauses(long pid, double[] acknowledgedMs) {
-        return new PerfTest.Connector() {
+    private static Connector perfThatPauses(long pid, double[] acknowledgedMs) {
+        return new Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {
@@ -172,8 +173,8 @@ class PerfBrokerTest {
     }
 
     /** The dropped records are acknowledged, but never written. */
-    private static PerfTest.Connector perfThatDropsEveryTenthRecord() {
-        return new PerfTest.Connector() {
+    private static Connector perfThatDropsEveryTenthRecord() {
+        return new Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {
@@ -206,7 +207,7 @@ class PerfBrokerTest {
                     .all()
                     .get();
         }
-        PerfTest.Connector perf = new PerfTest.Connector() {
+        Connector perf = new Connector() {
             @Override
             public Producer<byte[], byte[]> producer(Properties properties) {
                 return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()) {

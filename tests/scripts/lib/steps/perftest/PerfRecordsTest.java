@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -11,6 +11,7 @@ import java.util.stream.*;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Tests which records perf sends, and the options of earlier releases. No cluster. */
@@ -121,7 +122,7 @@ class PerfRecordsTest {
             lead = lead.multipliedBy(2);
             start = Instant.now().plus(lead);
             run = run("--topic t --record-size 9 --csv --explain --start-at " + start + " --percentiles " + plot);
-        } while (run.code() == PerfTest.USAGE && Instant.now().isAfter(start));
+        } while (run.code() == Cli.USAGE && Instant.now().isAfter(start));
 
         assertEquals(0, run.code(), run.toString());
         assertFalse(Instant.now().isBefore(start));

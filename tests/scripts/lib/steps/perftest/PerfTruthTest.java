@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.perftest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
@@ -21,7 +21,7 @@ import support.TestCluster;
 /** Tests that perf measures the truth, against a producer of known delays, and that the load is the one asked for. */
 @Tag("slow")
 class PerfTruthTest {
-    private static PerfTest.Summary measure(KnownProducer stub, String line) throws Exception {
+    private static LoadSummary measure(KnownProducer stub, String line) throws Exception {
         return TestLoads.measure(TestLoads.stubbed(stub, null), line);
     }
 
@@ -91,7 +91,7 @@ class PerfTruthTest {
     @Test
     void knownDelaysAreMeasured() throws Exception {
         KnownProducer stub = new KnownProducer(-1, null);
-        PerfTest.Summary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
+        LoadSummary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
 
         stub.service(1000).assertMeasured(s.service(), "service");
         stub.response(1000).assertMeasured(s.response(), "response");
@@ -103,7 +103,7 @@ class PerfTruthTest {
     @Test
     void whatABlockedSendHeldUpIsInTheResponseTime() throws Exception {
         KnownProducer stub = new KnownProducer(500, Duration.ofSeconds(1));
-        PerfTest.Summary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
+        LoadSummary s = measure(stub, "--topic t --num-records 2000 --throughput 1000 --record-size 10");
 
         stub.response(1000).assertMeasured(s.response(), "response");
         stub.service(1000).assertMeasured(s.service(), "service");
@@ -115,36 +115,28 @@ class PerfTruthTest {
     @Test
     void objectivesAreJudgedByTheResponseTime() {
         for (boolean blocked : List.of(true, false)) {
-            PerfTest.Summary s = oneSecondWithResponseTime(Duration.ofMillis(blocked ? 500 : 3));
+            LoadSummary s = oneSecondWithResponseTime(Duration.ofMillis(blocked ? 500 : 3));
             for (String text : List.of("p95=400ms", "p95=0.4s", "p95=400000us", "avg=100ms")) {
-                PerfTest.Objective o = new PerfTest.ObjectiveParser().convert(text);
+                Objective o = new ObjectiveParser().convert(text);
                 assertEquals(blocked, o.missed(s).isPresent(), text + ", blocked: " + blocked + ", " + o.value(s));
             }
-            assertNull(new PerfTest.ObjectiveParser()
-                    .convert("service-p90=100ms")
-                    .missed(s)
-                    .orElse(null));
             assertNull(
-                    new PerfTest.ObjectiveParser().convert("failed=0").missed(s).orElse(null));
-            assertNotNull(new PerfTest.ObjectiveParser()
-                    .convert("throughput=5000")
-                    .missed(s)
-                    .orElse(null));
+                    new ObjectiveParser().convert("service-p90=100ms").missed(s).orElse(null));
+            assertNull(new ObjectiveParser().convert("failed=0").missed(s).orElse(null));
             assertNotNull(
-                    new PerfTest.ObjectiveParser()
-                            .convert("e2e-p50=1s")
-                            .missed(s)
-                            .orElse(null),
+                    new ObjectiveParser().convert("throughput=5000").missed(s).orElse(null));
+            assertNotNull(
+                    new ObjectiveParser().convert("e2e-p50=1s").missed(s).orElse(null),
                     "what was not measured was not kept");
         }
     }
 
     /** Returns a computed run of 1000 records, each with a service time of 3 ms. */
-    private static PerfTest.Summary oneSecondWithResponseTime(Duration responseTime) {
-        PerfTest.Summary summary = FindMaxRateTest.summary(1000, 1, 3);
+    private static LoadSummary oneSecondWithResponseTime(Duration responseTime) {
+        LoadSummary summary = TestLoads.summary(1000, 1, 3);
         Histogram responseUs = new Histogram(3);
         responseUs.recordValueWithCount(TimeUnit.MICROSECONDS.convert(responseTime), summary.records());
-        summary.latencies().put(PerfTest.Kind.RESPONSE, responseUs);
+        summary.latencies().put(LatencyKind.RESPONSE, responseUs);
         return summary;
     }
 
@@ -153,7 +145,7 @@ class PerfTruthTest {
         String load = "--topic t --num-records 100 --throughput 1000 --record-size 10 --warmup-records 51";
         StringWriter err = new StringWriter();
         run(failingThreeInTen(), err, load);
-        PerfTest.Summary s = measure(failingThreeInTen(), load);
+        LoadSummary s = measure(failingThreeInTen(), load);
         assertEquals(
                 List.of(70L, 30L, 70L, 70L),
                 List.of(
@@ -162,7 +154,7 @@ class PerfTruthTest {
                         s.service().getTotalCount(),
                         s.response().getTotalCount()));
         assertEquals(List.of(35L, 14L), List.of(s.steady().records(), s.steady().failed()), "of the indices 51 to 99");
-        Histogram failed = s.latencies().get(PerfTest.Kind.FAILED);
+        Histogram failed = s.latencies().get(LatencyKind.FAILED);
         assertTrue(failed.getMinValue() >= 3_000 && failed.getMaxValue() >= 3_000, "they fail after 3 ms");
         assertEquals(
                 1,
@@ -171,11 +163,9 @@ class PerfTruthTest {
                         .filter(l -> l.equals("RecordTooLargeException occurred for the first time: no"))
                         .count(),
                 err.toString());
-        for (PerfTest.Summary judged : List.of(s, s.steady()))
-            assertNotNull(new PerfTest.ObjectiveParser()
-                    .convert("failed=0")
-                    .missed(judged)
-                    .orElse(null));
+        for (LoadSummary judged : List.of(s, s.steady()))
+            assertNotNull(
+                    new ObjectiveParser().convert("failed=0").missed(judged).orElse(null));
     }
 
     @Test
@@ -191,7 +181,7 @@ class PerfTruthTest {
 
     @Test
     void durationEndsTheRun() throws Exception {
-        PerfTest.Connector perf = TestLoads.stubbed(new KnownProducer(-1, null), null);
+        Connector perf = TestLoads.stubbed(new KnownProducer(-1, null), null);
         String load = "--topic t --duration 1s --throughput 500 --record-size 10 --json --reporting-interval 100";
 
         long startNanos = System.nanoTime();
@@ -229,10 +219,10 @@ class PerfTruthTest {
                 return super.send(record, callback);
             }
         };
-        PerfTest.Summary s = measure(stub, load + " --hdr-log " + log);
+        LoadSummary s = measure(stub, load + " --hdr-log " + log);
 
-        for (PerfTest.Kind kind : List.of(PerfTest.Kind.SERVICE, PerfTest.Kind.RESPONSE)) {
-            boolean service = kind == PerfTest.Kind.SERVICE;
+        for (LatencyKind kind : List.of(LatencyKind.SERVICE, LatencyKind.RESPONSE)) {
+            boolean service = kind == LatencyKind.SERVICE;
             Path theirs = folder.resolve("theirs-" + kind);
             List<String> args = new ArrayList<>(
                     List.of("-i", log.toString(), "-o", theirs.toString(), "-outputValueUnitRatio", "1000"));
@@ -265,7 +255,7 @@ class PerfTruthTest {
     /** The CPU time of a recording is measured by bench/RecordCost.java. */
     @Test
     void recordingALatencyAllocatesNothing() {
-        PerfTest.Tally tally = new PerfTest.Tally(PerfTest.Kind.SERVICE, PerfTest.Kind.RESPONSE);
+        Tally tally = new Tally(LatencyKind.SERVICE, LatencyKind.RESPONSE);
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         int count = 1_000_000;
         recordLatencies(tally, count); // The first recordings load classes.
@@ -277,7 +267,7 @@ class PerfTruthTest {
         assertTrue(bytes < count / 100, count + " recordings allocated " + bytes + " bytes");
     }
 
-    private static void recordLatencies(PerfTest.Tally tally, int count) {
+    private static void recordLatencies(Tally tally, int count) {
         long now = System.nanoTime();
         for (int i = 0; i < count; i++) {
             tally.acknowledged(now, now - i * 997L % 80_000_000, now - i * 991L % 90_000_000, 1000);

@@ -1,0 +1,98 @@
+package scripts.lib.steps.perftest;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import scripts.lib.core.cli.ClientHints;
+
+/** Declares the topic and the clients of a load test. find-max-rate and compare-settings have these options too. */
+public class LoadOptions {
+    @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
+    String topic;
+
+    @Option(
+            names = "--producers",
+            paramLabel = "N",
+            description = "The number of producers that share the load (default: 1).")
+    int producers = 1;
+
+    @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
+    public boolean e2e;
+
+    @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
+    int consumers = 1;
+
+    @Mixin(name = "Record contents")
+    ContentOptions content = new ContentOptions();
+
+    @Mixin(name = "Producer settings")
+    ProducerOptions producer = new ProducerOptions();
+
+    @CommandLine.Spec
+    CommandLine.Model.CommandSpec spec;
+
+    /** Call this only once, because the payload file may be a pipe. */
+    public LoadSettings.Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
+        String size = String.join("", spec.findOption("--record-size").stringValues());
+        if (size.matches("\\d{1,3}(,\\d{3})+") && !content.recordSize.isConstant()) {
+            String advice = "For a single size, omit the comma.";
+            warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
+        }
+
+        var headers = content.headers.stream().map(ContentOptions::parseHeader).toList();
+        return new LoadSettings.Contents(
+                content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
+    }
+
+    public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
+        String topics = otherTopics.orElse(topic);
+        long transactionMs = Objects.requireNonNullElse(producer.transactionMs, LoadSettings.DEFAULT_TRANSACTION_MS);
+        Usage.refuse(topics.matches(",*"), "--topic is empty.");
+        Usage.requirePositive("--producers", producers);
+        Usage.requirePositive("--consumers", consumers);
+        Usage.requirePositive("--transaction-duration-ms", transactionMs);
+        return new LoadSettings.Workload(
+                List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
+    }
+
+    public Optional<Path> configFile() {
+        return isTyped("--command-config") ? Optional.empty() : Optional.ofNullable(producer.producerConfig);
+    }
+
+    /** These properties override the file's, but not --bootstrap-server. */
+    public void addProducerProperties(Properties properties) {
+        boolean usesAlias = !producer.producerProps.isEmpty();
+        boolean usesBoth = usesAlias && !producer.commandProperties.isEmpty();
+        Usage.refuse(usesBoth, "Use --producer-props or --command-property, not both.");
+
+        var overrides = ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+        if (isTyped("--bootstrap-server")) {
+            overrides.remove("bootstrap.servers");
+        }
+        properties.putAll(overrides);
+
+        if (producer.transactionalId != null) {
+            properties.put("transactional.id", producer.transactionalId);
+        } else if (producer.transactionMs != null) {
+            properties.putIfAbsent("transactional.id", "performance-producer-" + UUID.randomUUID());
+        }
+    }
+
+    private boolean isTyped(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    public static void checkRateAndTimeout(double throughput, Duration timeout) {
+        Usage.refuse(
+                throughput == 0, "--throughput can't be 0. Specify a rate in records per second, or -1 for no limit.");
+        Usage.requirePositive("--timeout", timeout.toMillis());
+    }
+}

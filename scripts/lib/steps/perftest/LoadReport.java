@@ -1,0 +1,233 @@
+package scripts.lib.steps.perftest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static scripts.lib.core.util.ExitCodes.ALL_FAILED;
+import static scripts.lib.core.util.ExitCodes.FAILED;
+import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
+import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
+import static scripts.lib.core.util.ExitCodes.MISSED;
+import static scripts.lib.core.util.ExitCodes.OK;
+
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.HdrHistogram.Histogram;
+import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Output;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.util.Phrases;
+
+/** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
+final class LoadReport extends LoadEvents implements AutoCloseable {
+    private static final double NOTABLE_GC_PERCENT = 1;
+    private static final int PERCENTILE_TICKS = 5;
+
+    private final Output output;
+    private final MeasurementOptions measurement;
+    private final double throughput;
+    private final Terminal terminal;
+    private final OptionalInt columns;
+    private final List<String> csvColumns = new ArrayList<>();
+    private final List<String> topics;
+    private boolean isWarmingUp = hasWarmup;
+
+    LoadReport(
+            Output output, MeasurementOptions measurement, Clients clients, Path commandConfig, LoadSettings settings) {
+        super(clients, commandConfig, settings.pace(), output::say);
+        this.output = output;
+        this.measurement = measurement;
+        throughput = settings.pace().recordsPerSecond();
+        terminal = Terminal.on(output.err);
+        columns = Terminal.columns(output.out);
+        topics = settings.workload().topics();
+        output.out = terminal.above(output.out);
+        output.err = terminal.above(output.err);
+    }
+
+    @Override
+    public void onWaiting(Instant start) {
+        output.say("Connected. The load test will start at %s.", start);
+    }
+
+    @Override
+    public void onStart() {
+        if (hasWarmup) {
+            print("Warmup first " + measurement.warmupRecords
+                    + " records. Steady state results will print after the complete test summary.");
+        }
+    }
+
+    @Override
+    public void onProgress(LoadListener.Progress progress) {
+        if (terminal.isOn()) {
+            String left = Terminal.left(progress.finished() == 0 ? 0 : progress.share(), progress.seconds());
+            terminal.bar(
+                    progress.share(),
+                    Phrases.format("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
+        }
+    }
+
+    /** As in Apache's tool, only a full interval gets a line. */
+    @Override
+    public void onInterval(LoadSummary.Interval interval) throws InterruptedException {
+        super.onInterval(interval);
+        if (isWarmingUp && interval.isSteady()) {
+            isWarmingUp = false;
+            print("In steady state.");
+        }
+        print(Formats.intervalLine(interval.summary()));
+
+        if (output.out.checkError()) {
+            throw new InterruptedException("The reader of stdout has finished.");
+        }
+    }
+
+    @Override
+    protected void emit(String type, Map<String, Object> fields) {
+        output.emit(type, fields);
+        if (!measurement.csv) {
+            return;
+        }
+
+        if (csvColumns.isEmpty()) {
+            csvColumns.addAll(fields.keySet());
+            output.print("type," + String.join(",", csvColumns));
+        }
+        String label = type.equals("perf-summary") && fields.containsKey("steady") ? type + "-steady" : type;
+        var cells = csvColumns.stream().map(name -> Formats.plain(fields.getOrDefault(name, "")));
+        output.print(label + "," + cells.collect(joining(",")));
+    }
+
+    /** Prints the result, and returns the exit code. */
+    int conclude(LoadResult result) {
+        LoadSummary run = result.summary();
+        printResult(result);
+        explainOutcomes(result);
+        explainLatencies(result);
+
+        List<String> fileErrors = new ArrayList<>(result.fileErrors());
+        if (measurement.percentiles != null) {
+            run.latencies()
+                    .forEach((kind, us) -> ResultFiles.tryWriting(() -> writePercentiles(kind, us))
+                            .ifPresent(fileErrors::add));
+        }
+        List<String> missed = missedObjectives(run.withoutWarmup());
+        fileErrors.forEach(messages);
+        missed.forEach(messages);
+
+        // A reader that closes the pipe, as head does, only shortens the run. The result still decides the code.
+        if (run.interrupted() && !output.out.checkError()) {
+            return INTERRUPTED;
+        } else if (run.records() == 0 && (!run.interrupted() || run.failed() > 0)) {
+            return ALL_FAILED;
+        } else if (run.read() != null && run.read().missing() > 0 && !run.interrupted()) {
+            return INCOMPLETE;
+        } else if (!missed.isEmpty()) {
+            return MISSED;
+        }
+        return fileErrors.isEmpty() ? OK : FAILED;
+    }
+
+    private void printResult(LoadResult result) {
+        print(Formats.summaryLine(result.summary(), ""));
+        if (hasWarmup) {
+            print(Formats.summaryLine(result.summary().steady(), " steady state"));
+        }
+        if (measurement.printMetrics) {
+            Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics());
+        }
+        if (measurement.explain) {
+            Formats.printMetrics(output.err, result.metrics());
+        }
+    }
+
+    private void explainOutcomes(LoadResult result) {
+        LoadSummary run = result.summary();
+        long sends = run.records() + run.failed();
+        if (run.interrupted()) {
+            output.say("Interrupted after " + Phrases.countOf(sends, "record") + ", with "
+                    + run.latencies().count(LatencyKind.UNANSWERED) + " more still in flight. The latencies include the"
+                    + " time that in-flight records had waited so far.");
+        }
+        Optional<String> throttling = ClientHints.findThrottling(result.metrics());
+        boolean hasTimeouts = result.errors().containsKey(LoadResult.TIMEOUT);
+        if (!hasTimeouts) {
+            throttling.ifPresent(messages);
+        }
+        if (run.failed() > 0) {
+            String which = run.records() == 0 ? "Every send" : run.failed() + " of " + sends + " sends";
+            String cause = hasTimeouts ? " " + StallDiagnosis.explain(clients, topics, throttling) : "";
+            output.say("%s failed (%s).%s", which, Formats.errors(result), cause);
+        }
+        if (run.read() != null) {
+            output.say("Read back " + Phrases.countOf(run.read().records(), "record") + ", with "
+                    + Phrases.countOf(run.read().missing(), "acknowledged record") + " missing and "
+                    + Phrases.countOf(run.read().twice(), "duplicate") + ".");
+        }
+    }
+
+    /** Prints the table, and warns if much of the latency comes from the client instead of the brokers. */
+    private void explainLatencies(LoadResult result) {
+        LoadSummary steady = result.summary().withoutWarmup();
+        if (hasWarmup) {
+            String warmup = Phrases.countOf(measurement.warmupRecords, "record");
+            output.say("The figures below and the SLO checks exclude the warm-up of %s.", warmup);
+        }
+        Formats.table(steady.latencies()).forEach(messages);
+
+        if (throughput < 0) {
+            output.say("With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
+                    + " show how fast the brokers respond.");
+        } else if (!steady.reached(throughput)) {
+            double reached = steady.recordsPerSec();
+            output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
+        }
+
+        double pausedPercent =
+                100 * (result.pauses().ms() / 1e3) / result.summary().seconds();
+        if (pausedPercent >= NOTABLE_GC_PERCENT) {
+            String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
+            output.say(pauses, Phrases.countOf(result.pauses().count(), "garbage collection"), pausedPercent);
+        }
+    }
+
+    /** A run that kept its pace still measures a lower rate, because it includes the wait for the last response. */
+    private List<String> missedObjectives(LoadSummary run) {
+        return measurement.objectives.stream()
+                .filter(slo ->
+                        !(slo.figure().equals("throughput") && slo.limit() <= throughput && run.reached(throughput)))
+                .flatMap(slo -> slo.missed(run).stream())
+                .toList();
+    }
+
+    private void writePercentiles(LatencyKind kind, Histogram us) {
+        ResultFiles.replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
+            try (PrintStream out = new PrintStream(stream, false, UTF_8)) {
+                us.outputPercentileDistribution(out, PERCENTILE_TICKS, Latencies.MICROS_PER_MS);
+                ResultFiles.requireWritten(out);
+            }
+        });
+    }
+
+    /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
+    private void print(String line) {
+        if (!measurement.csv) {
+            String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
+            String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
+            text.lines().forEach(output::print);
+        }
+    }
+
+    @Override
+    public void close() {
+        terminal.close();
+    }
+}

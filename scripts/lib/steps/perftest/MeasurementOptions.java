@@ -1,0 +1,83 @@
+package scripts.lib.steps.perftest;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Declares the SLOs, and how the measurements are reported. */
+class MeasurementOptions {
+    @Option(
+            names = "--slo",
+            split = ",",
+            paramLabel = "OBJECTIVE",
+            converter = ObjectiveParser.class,
+            description = "Exit with code 15 if the run misses any of these comma-separated SLOs. You can set an upper"
+                    + " limit on latency (p99=50ms, avg=10ms, max=1s), end-to-end latency (e2e-p99.9=1s) or"
+                    + " the number of failed sends (failed=0). You can also require a minimum rate in records"
+                    + " or MB per second (throughput=9000, mb=9).")
+    List<Objective> objectives = List.of();
+
+    @Option(
+            names = "--reporting-interval",
+            paramLabel = "MS",
+            description = "The time between progress lines, in milliseconds (default: 5000).")
+    long intervalMs = LoadSettings.Recording.DEFAULT.interval().toMillis();
+
+    @Option(
+            names = "--warmup-records",
+            paramLabel = "N",
+            description = "Treat the first N records as a warm-up. These records are excluded from the latency table,"
+                    + " the --slo checks and the --hdr-log file.")
+    long warmupRecords;
+
+    @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")
+    boolean printMetrics;
+
+    @Option(
+            names = "--hdr-log",
+            paramLabel = "FILE",
+            description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
+                    + " merge-latency can read.")
+    Path hdrLog;
+
+    @Option(
+            names = "--ledger",
+            paramLabel = "FILE",
+            description = "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
+                    + " for lost records.")
+    File ledger;
+
+    // These three options are superseded by --json, --print-metrics and merge-latency.
+    @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
+    boolean csv;
+
+    @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
+    boolean explain;
+
+    @Option(
+            names = "--percentiles",
+            hidden = true,
+            description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
+    Path percentiles;
+
+    LoadSettings.Recording toRecording() throws IOException {
+        Usage.requirePositive("--reporting-interval", intervalMs);
+        if (percentiles != null) {
+            for (LatencyKind kind : LatencyKind.values()) {
+                ResultFiles.requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
+            }
+        }
+        var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
+        return new LoadSettings.Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
+    }
+
+    /** If the service time goes to x.hgrm, the response time goes to x.response.hgrm. */
+    Path percentilesFile(LatencyKind kind) {
+        String tagged = percentiles.getFileName().toString().replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
+        return kind == LatencyKind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
+    }
+}

@@ -1,0 +1,2 @@
+/** The sources of perf, which measures a producer's throughput and latency. */
+package scripts.lib.steps.perftest;

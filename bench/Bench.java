@@ -22,11 +22,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ConnectionOptions;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.WatchSettings;
+import scripts.lib.steps.watchisr.Watcher;
 
 /**
  * Each round runs ours and theirs in turn (A B, B A, ...) and gives a ratio; the result is the median of the ratios
@@ -293,13 +296,13 @@ class Bench implements Callable<Integer> {
     private List<Double> looks() throws Exception {
         Properties properties = new Properties();
         properties.put("bootstrap.servers", Cli.Common.LAB_NODES);
-        var clients = new WatchIsr.Clients(properties, ConnectionOptions.DEFAULT_TIMEOUT, Cli.Common.LAB_NODES);
-        var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(10), false);
-        var watcher = new WatchIsr.Watcher(() -> clients, settings);
+        var clients = new Clients(properties, ConnectionOptions.DEFAULT_TIMEOUT, Cli.Common.LAB_NODES);
+        var settings = new WatchSettings(Set.of(), false, Duration.ofMillis(10), false);
+        var watcher = new Watcher(() -> clients, settings);
         Map<Object, Long> seen = new IdentityHashMap<>();
-        watcher.watchUntil(() -> seen.size() > 3 * rounds, new WatchIsr.Listener() {
+        watcher.watchUntil(() -> seen.size() > 3 * rounds, new Watcher.Listener() {
             @Override
-            public void onSnapshot(WatchIsr.Snapshot snapshot) {
+            public void onSnapshot(Snapshot snapshot) {
                 seen.putIfAbsent(snapshot.topics(), System.nanoTime());
             }
         });

@@ -29,10 +29,15 @@ import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.steps.killnode.Access;
 import scripts.lib.steps.killnode.NodeRuntime;
 import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.watchisr.IsrEvents;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.WatchSettings;
+import scripts.lib.steps.watchisr.Watcher;
 
 /**
  * Serves the page of {@code report --serve} with the cluster's state beside it: what watch-isr sees, which knows when
@@ -131,16 +136,16 @@ public class Dashboard implements Callable<Integer> {
         Cli.Common connection = connect("watch-isr", run);
         connection.events = common.events;
 
-        var settings = new WatchIsr.Settings(Set.of(), false, METADATA_INTERVAL, false);
-        var watcher = new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
-        watcher.watchUntil(() -> false, new WatchIsr.Events(connection::emit) {
+        var settings = new WatchSettings(Set.of(), false, METADATA_INTERVAL, false);
+        var watcher = new Watcher(() -> connection.clients(), settings);
+        watcher.watchUntil(() -> false, new IsrEvents(connection::emit) {
             @Override
-            public void onQuorum(WatchIsr.QuorumSample quorum) {
+            public void onQuorum(QuorumSample quorum) {
                 cluster.updateVoters(quorum);
             }
 
             @Override
-            public void onSnapshot(WatchIsr.Snapshot snapshot) {
+            public void onSnapshot(Snapshot snapshot) {
                 cluster.recordLeaderChanges(snapshot);
                 cluster.publish(snapshot);
                 watcher.setInterval(

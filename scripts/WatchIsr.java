@@ -1,11 +1,14 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
+// This file is yours to copy and change. It runs alone in any directory.
+// A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
+// The formatter notices an edit by this checksum: a63b2de0
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
+//DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
 //DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition
 
 package scripts;
@@ -29,20 +32,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
-import javax.net.ssl.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
@@ -142,10 +142,10 @@ public class WatchIsr implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         clients = connection.resolve(output::say);
-        Watcher watcher =
-                new Watcher(this::currentClients, new Settings(topics, internal, interval, until != null && !once));
+        Watcher watcher = new Watcher(
+                this::currentClients, new WatchSettings(topics, internal, interval, until != null && !once));
 
-        Report report = new Report();
+        IsrReport report = new IsrReport(output, output.json || once ? StatusArea.none() : StatusArea.on(output.out));
         Snapshot last;
         try (report) {
             if (once) {
@@ -162,12 +162,12 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         if (until != null && !until.test(last)) {
-            throw missed("The cluster isn't in the state " + until, last);
+            throw StateText.missed("The cluster isn't in the state " + until, last);
         }
         if (once && until == null && !last.missingTopics().isEmpty()) {
             throw new Exit(
                     FAILED,
-                    "The cluster has no topic " + Phrases.firstOf(last.missingTopics(), MAX_LISTED)
+                    "The cluster has no topic " + Phrases.firstOf(last.missingTopics(), StateText.MAX_LISTED)
                             + ". Check --topic.");
         }
         if (until == Until.IN_SYNC) {
@@ -187,54 +187,46 @@ public class WatchIsr implements Callable<Integer> {
     // ---- The engine ----
 
     /**
+     * Which topics a watch covers, and how it polls them.
+     *
      * @param topics the topics to watch, or an empty set for all
      * @param waitsForCluster whether to keep polling if no broker is listening yet
      * @param injectsFaults whether the caller may pause or disconnect the nodes, so that it can trust their silence
      */
-    public record Settings(
+    public record WatchSettings(
             Set<String> topics,
             boolean includesInternal,
             Duration interval,
             boolean waitsForCluster,
             boolean injectsFaults) {
-        public Settings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {
+        public WatchSettings(Set<String> topics, boolean includesInternal, Duration interval, boolean waitsForCluster) {
             this(topics, includesInternal, interval, waitsForCluster, false);
         }
     }
 
-    public interface Listener {
-        /** The first snapshot is a change from {@link Snapshot#EMPTY}. */
-        default void onChange(Snapshot before, Snapshot now) {}
-
-        default void onSnapshot(Snapshot now) {}
-
-        /** This precedes each snapshot that has an active controller. */
-        default void onQuorum(QuorumSample quorum) {}
-    }
-
     /** Reads the topics from a broker that the observer has found usable, and combines both results into snapshots. */
-    private static final class Poller implements AutoCloseable {
+    static final class Poller implements AutoCloseable {
         private static final int CONTROLLER_TIMEOUT_MS = 1_500;
 
         /** If there is a controller, this is enough time to ask it through other nodes. */
         private static final int DETOUR_MS = 6_000;
 
         private final Clients clients;
-        private final ClusterObserver observer;
-        private final TopicReader topicReader;
+        final ClusterObserver observer;
+        final TopicReader topicReader;
         private final RecoveryTracker recoveries = new RecoveryTracker();
-        private final AdminPoll<Topics> topics;
+        private final AdminPoll<WatchedTopics> topics;
         private final AdminPoll<Void> sizes;
 
-        private ClusterState state;
+        ClusterState state;
 
         /** When the quorum stopped responding, or null while it responds. */
         private Instant unansweredSince;
 
-        Poller(Clients clients, Settings settings) {
+        Poller(Clients clients, WatchSettings settings) {
             this.clients = clients;
             observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
-            observer.trustsSilence |= settings.injectsFaults;
+            observer.trustsSilence |= settings.injectsFaults();
             topicReader = new TopicReader(settings, observer.contact.view().isApacheKafka());
             topics = new AdminPoll<>(clients, observer.contact);
             sizes = new AdminPoll<>(clients, observer.contact);
@@ -281,14 +273,14 @@ public class WatchIsr implements Callable<Integer> {
 
             Set<Integer> dedicated = new TreeSet<>(state.ports().keySet());
             dedicated.removeAll(ClusterNodes.ids(state.brokers()));
-            Map<Integer, Port> nodes = new TreeMap<>();
-            state.ports().forEach((id, port) -> nodes.put(id, Port.of(port)));
+            Map<Integer, Snapshot.Port> nodes = new TreeMap<>();
+            state.ports().forEach((id, port) -> nodes.put(id, Snapshot.Port.of(port)));
             nodes.keySet().removeIf(id -> state.hiddenControllers().contains(id) || state.portOf(id) == PortState.OPEN);
 
             // The list of brokers omits those without this listener and, before Kafka 4.0, the fenced ones.
             Set<Integer> unfenced = new TreeSet<>();
             state.brokers().stream().filter(broker -> !broker.isFenced()).forEach(broker -> unfenced.add(broker.id()));
-            for (PartitionReplicas partition : topics.latest.partitions) {
+            for (PartitionReplicas partition : topics.latest.partitions()) {
                 partition.replicas().forEach(dedicated::remove);
                 if (partition.isr().size() > 1) {
                     unfenced.addAll(partition.isr());
@@ -318,15 +310,15 @@ public class WatchIsr implements Callable<Integer> {
                     recoveries.current());
         }
 
-        private Quorum quorum() {
+        private Snapshot.Quorum quorum() {
             if (state.isConclusive() && state.status() != QuorumStatus.LOST) {
                 unansweredSince = null;
             } else if (unansweredSince == null) {
                 unansweredSince = Instant.now().minusMillis(state.unansweredMs());
             }
             return state.activeQuorum()
-                    .map(active -> Quorum.ledBy(active.leader(), active.epoch()))
-                    .orElse(new Quorum(
+                    .map(active -> Snapshot.Quorum.ledBy(active.leader(), active.epoch()))
+                    .orElse(new Snapshot.Quorum(
                             state.status(),
                             -1,
                             -1,
@@ -336,7 +328,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private void trackRecoveries() {
             List<Node> serving = state.status() == QuorumStatus.LOST ? List.of() : state.usableBrokers();
-            recoveries.follow(topics.latest.partitions, Set.copyOf(ClusterNodes.ids(serving)));
+            recoveries.follow(topics.latest.partitions(), Set.copyOf(ClusterNodes.ids(serving)));
             if (recoveries.isDue()) {
                 sizes.start(state, this::requestSizes);
             } else if (recoveries.current().isEmpty()) {
@@ -350,7 +342,9 @@ public class WatchIsr implements Callable<Integer> {
                 return null;
             } catch (ExecutionException e) {
                 recoveries.forgetSizes(
-                        e.getCause() instanceof AuthorizationException ? Progress.DENIED : Progress.UNKNOWN);
+                        e.getCause() instanceof AuthorizationException
+                                ? Recovery.Progress.DENIED
+                                : Recovery.Progress.UNKNOWN);
                 throw e;
             }
         }
@@ -364,11 +358,11 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /** A repeated request on its own thread. Its admin client is replaced whenever a broker stops being usable. */
-    private static final class AdminPoll<T> implements AutoCloseable {
+    static final class AdminPoll<T> implements AutoCloseable {
         /** While a broker is silent, the client may turn to it, so an attempt is short. Each failure extends it. */
         private static final int CAUTIOUS_TIMEOUT_MS = 2_000;
 
-        private interface Request<T> {
+        interface Request<T> {
             T send(Admin admin, int timeoutMs) throws Exception;
         }
 
@@ -380,7 +374,7 @@ public class WatchIsr implements Callable<Integer> {
         private Admin admin;
         private Future<T> running;
         private int failures;
-        private T latest;
+        T latest;
 
         AdminPoll(Clients clients, Contact contact) {
             this.clients = clients;
@@ -460,26 +454,26 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /** Reads the partitions, and adds their min ISRs and reassignments. The more a request costs, the rarer it is. */
-    private static final class TopicReader {
+    static final class TopicReader {
         private static final int MIN_REFRESH_MS = 5_000;
         private static final int SETTINGS_REFRESH_MS_PER_TOPIC = 30;
 
         /** A response may take this many times as long as the previous one. */
         private static final int SLOWDOWN_TOLERATED = 3;
 
-        private final Settings settings;
+        private final WatchSettings settings;
         private final boolean isApacheKafka;
-        private final AtomicBoolean isUrgent = new AtomicBoolean();
+        final AtomicBoolean isUrgent = new AtomicBoolean();
 
         /** The settings cost a broker more than the partitions do, and a single look rarely needs all of them. */
-        private volatile boolean skipsHealthyTopics;
+        volatile boolean skipsHealthyTopics;
 
-        private Topics latest;
+        private WatchedTopics latest;
         private List<Node> latestBrokers;
         private long latestNanos;
-        private volatile int describeMs;
+        volatile int describeMs;
 
-        private volatile MinIsrs minIsrs;
+        volatile MinIsrs minIsrs;
         private MinIsrCap cap = MinIsrCap.UNKNOWN;
         private Set<String> topicsWithSettings = Set.of();
         private long settingsNanos;
@@ -493,7 +487,7 @@ public class WatchIsr implements Callable<Integer> {
         private long reassignmentsNanos;
         private int reassignmentsMs;
 
-        TopicReader(Settings settings, boolean isApacheKafka) {
+        TopicReader(WatchSettings settings, boolean isApacheKafka) {
             this.isApacheKafka = isApacheKafka;
             this.settings = settings;
         }
@@ -503,19 +497,20 @@ public class WatchIsr implements Callable<Integer> {
          *
          * @param controllerTimeoutMs the timeout for a request to the controller, or 0 if there seems to be none
          */
-        Topics read(Admin admin, List<Node> brokers, int timeoutMs, int controllerTimeoutMs) throws Exception {
+        WatchedTopics read(Admin admin, List<Node> brokers, int timeoutMs, int controllerTimeoutMs) throws Exception {
             boolean isRecent = brokers.equals(latestBrokers)
-                    && millisSince(latestNanos) < latest.pause().toMillis();
+                    && Await.millisSince(latestNanos) < latest.pause().toMillis();
             if (!isUrgent.getAndSet(false) && isRecent) {
                 return latest;
             }
 
             long startNanos = System.nanoTime();
             var described = describeTopics(admin, Math.max(timeoutMs, SLOWDOWN_TOLERATED * describeMs));
-            describeMs = millisSince(startNanos);
+            describeMs = Await.millisSince(startNanos);
 
-            List<PartitionReplicas> partitions = new ArrayList<>(Topics.of(described).partitions);
-            Set<Gap> gaps = EnumSet.noneOf(Gap.class);
+            List<PartitionReplicas> partitions =
+                    new ArrayList<>(WatchedTopics.of(described).partitions());
+            Set<WatchedTopics.Gap> gaps = EnumSet.noneOf(WatchedTopics.Gap.class);
             addReassignments(admin, partitions, controllerTimeoutMs).ifPresent(gaps::add);
 
             // If the brokers cap the min ISR, a partition with a full ISR meets it.
@@ -524,7 +519,7 @@ public class WatchIsr implements Callable<Integer> {
             }
             boolean skips = skipsHealthyTopics && cap == MinIsrCap.CAPPED;
             if (skips) {
-                gaps.add(Gap.MIN_ISR_SKIPPED);
+                gaps.add(WatchedTopics.Gap.MIN_ISR_SKIPPED);
             }
             var needed = partitions.stream().filter(partition -> !skips || !partition.hasFullIsr());
             addMinIsrs(admin, needed.map(PartitionReplicas::topic).collect(toSet()), partitions, timeoutMs)
@@ -532,31 +527,31 @@ public class WatchIsr implements Callable<Integer> {
 
             List<Integer> listed = ClusterNodes.ids(brokers);
             if (!partitions.stream().allMatch(partition -> partition.followsKafkasRules(isApacheKafka, listed))) {
-                gaps.add(Gap.FOREIGN_METADATA);
+                gaps.add(WatchedTopics.Gap.FOREIGN_METADATA);
             }
 
             var byCounting = partitions.stream().collect(partitioningBy(partition -> isCounted(partition.topic())));
             described.keySet().removeIf(topic -> !isCounted(topic));
-            latest = new Topics(described, byCounting.get(true), gaps, byCounting.get(false));
+            latest = new WatchedTopics(described, byCounting.get(true), gaps, byCounting.get(false));
             latestBrokers = brokers;
             latestNanos = System.nanoTime();
             return latest;
         }
 
         private boolean isCounted(String topic) {
-            return settings.includesInternal || settings.topics.contains(topic) || !Topic.isInternal(topic);
+            return settings.includesInternal() || settings.topics().contains(topic) || !Topic.isInternal(topic);
         }
 
         /** A topic that the user has named, but that doesn't exist, gets an empty list. */
         private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin, int timeoutMs) throws Exception {
-            Set<String> names = settings.topics;
+            Set<String> names = settings.topics();
             if (names.isEmpty()) {
                 var options = new ListTopicsOptions().listInternal(true).timeoutMs(timeoutMs);
                 names = admin.listTopics(options).names().get();
             }
 
             Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
-            settings.topics.forEach(name -> topics.put(name, List.of()));
+            settings.topics().forEach(name -> topics.put(name, List.of()));
             var responses = admin.describeTopics(names, new DescribeTopicsOptions().timeoutMs(timeoutMs));
             for (var topic : responses.topicNameValues().entrySet()) {
                 try {
@@ -574,18 +569,18 @@ public class WatchIsr implements Callable<Integer> {
             return topics;
         }
 
-        private Optional<Gap> addMinIsrs(
+        private Optional<WatchedTopics.Gap> addMinIsrs(
                 Admin admin, Set<String> names, List<PartitionReplicas> partitions, int timeoutMs)
                 throws InterruptedException {
 
             int refreshMs = Math.max(MIN_REFRESH_MS, SETTINGS_REFRESH_MS_PER_TOPIC * names.size());
             if (minIsrs == null
-                    || millisSince(settingsNanos)
+                    || Await.millisSince(settingsNanos)
                             > (minIsrs.hasFailure(RetriableException.class) ? MIN_REFRESH_MS : refreshMs)) {
                 long startNanos = System.nanoTime();
                 MinIsrs fresh = MinIsrs.query(admin, names, Math.max(timeoutMs, SLOWDOWN_TOLERATED * settingsMs));
                 minIsrs = minIsrs == null ? fresh : minIsrs.updatedWith(fresh, names);
-                settingsMs = millisSince(startNanos);
+                settingsMs = Await.millisSince(startNanos);
                 settingsNanos = System.nanoTime();
                 updateCap(admin, partitions, timeoutMs);
             } else if (!topicsWithSettings.containsAll(names)) {
@@ -599,7 +594,7 @@ public class WatchIsr implements Callable<Integer> {
 
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
             return minIsrs.hasFailure(AuthorizationException.class)
-                    ? Optional.of(Gap.MIN_ISR_DENIED)
+                    ? Optional.of(WatchedTopics.Gap.MIN_ISR_DENIED)
                     : Optional.empty();
         }
 
@@ -611,9 +606,9 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** A reassignment starts by extending the list of replicas, so an ordinary failure needs no request. */
-        private Optional<Gap> addReassignments(Admin admin, List<PartitionReplicas> partitions, int timeoutMs)
-                throws InterruptedException {
-            boolean isDue = millisSince(reassignmentsNanos) > MIN_REFRESH_MS;
+        private Optional<WatchedTopics.Gap> addReassignments(
+                Admin admin, List<PartitionReplicas> partitions, int timeoutMs) throws InterruptedException {
+            boolean isDue = Await.millisSince(reassignmentsNanos) > MIN_REFRESH_MS;
             boolean isNeeded = partitions.stream().allMatch(partition -> isExplained(partition))
                     ? isDue && !reassignments.byPartition().isEmpty()
                     : isDue || reassignmentError == null;
@@ -628,7 +623,8 @@ public class WatchIsr implements Callable<Integer> {
                 return Optional.empty();
             }
             boolean isDenied = reassignmentError instanceof AuthorizationException;
-            return Optional.of(isDenied ? Gap.REASSIGNMENTS_DENIED : Gap.REASSIGNMENTS_UNKNOWN);
+            return Optional.of(
+                    isDenied ? WatchedTopics.Gap.REASSIGNMENTS_DENIED : WatchedTopics.Gap.REASSIGNMENTS_UNKNOWN);
         }
 
         private boolean isExplained(PartitionReplicas partition) {
@@ -644,7 +640,7 @@ public class WatchIsr implements Callable<Integer> {
             } catch (ExecutionException e) {
                 reassignmentError = e.getCause();
             }
-            reassignmentsMs = millisSince(startNanos);
+            reassignmentsMs = Await.millisSince(startNanos);
             reassignmentsNanos = System.nanoTime();
             return reassignmentError == null;
         }
@@ -654,7 +650,7 @@ public class WatchIsr implements Callable<Integer> {
      * Estimates how much data each live broker lacks, by comparing the sizes of its replicas with their leaders'.
      * Retention and compaction run separately on each broker, so even replicas that are in sync can differ in size.
      */
-    private static final class RecoveryTracker {
+    static final class RecoveryTracker {
         private static final int INTERVAL_MS = 5_000;
 
         /** The partitions in which each live broker is behind a live leader. */
@@ -677,19 +673,19 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns true if it is time to call {@link #measure}. */
         synchronized boolean isDue() {
-            return !behind.isEmpty() && millisSince(measuredNanos) >= INTERVAL_MS;
+            return !behind.isEmpty() && Await.millisSince(measuredNanos) >= INTERVAL_MS;
         }
 
         synchronized List<Recovery> current() {
             List<Recovery> all = new ArrayList<>();
             behind.forEach((id, partitions) -> {
-                Recovery last = measured.getOrDefault(id, Recovery.withoutSize(id, 0, Progress.MEASURING));
-                all.add(new Recovery(id, partitions.size(), last.progress, last.bytes, last.bytesPerSecond));
+                Recovery last = measured.getOrDefault(id, Recovery.withoutSize(id, 0, Recovery.Progress.MEASURING));
+                all.add(new Recovery(id, partitions.size(), last.progress(), last.bytes(), last.bytesPerSecond()));
             });
             return all;
         }
 
-        synchronized void forgetSizes(Progress reason) {
+        synchronized void forgetSizes(Recovery.Progress reason) {
             behind.forEach((id, partitions) -> measured.put(id, Recovery.withoutSize(id, partitions.size(), reason)));
             measuredNanos = System.nanoTime();
         }
@@ -710,7 +706,7 @@ public class WatchIsr implements Callable<Integer> {
             synchronized (this) {
                 for (var node : wanted.entrySet()) {
                     Recovery unknown =
-                            Recovery.withoutSize(node.getKey(), node.getValue().size(), Progress.UNKNOWN);
+                            Recovery.withoutSize(node.getKey(), node.getValue().size(), Recovery.Progress.UNKNOWN);
                     measured.put(
                             node.getKey(),
                             estimate(node.getKey(), node.getValue(), logDirs, compacted)
@@ -732,7 +728,8 @@ public class WatchIsr implements Callable<Integer> {
                 Optional<Long> own = sizeOf(partition, logDirs.get(node));
                 Optional<Long> full = sizeOf(partition, logDirs.getOrDefault(partition.leader(), List.of()));
                 if (own.isEmpty() && hasFailedDisk) {
-                    return Optional.of(Recovery.withoutSize(node, partitions.size(), Progress.OFFLINE_DIRECTORY));
+                    return Optional.of(
+                            Recovery.withoutSize(node, partitions.size(), Recovery.Progress.OFFLINE_DIRECTORY));
                 } else if (full.isEmpty()) {
                     return Optional.empty();
                 }
@@ -746,16 +743,17 @@ public class WatchIsr implements Callable<Integer> {
             }
 
             Recovery previous = measured.get(node);
-            if (previous == null || previous.bytes == null) {
-                return Optional.of(new Recovery(node, partitions.size(), Progress.FIRST_ESTIMATE, bytes, null));
+            if (previous == null || previous.bytes() == null) {
+                return Optional.of(
+                        new Recovery(node, partitions.size(), Recovery.Progress.FIRST_ESTIMATE, bytes, null));
             }
 
-            long perSecond = (previous.bytes - bytes) * 1000 / millisSince(measuredNanos);
-            Progress direction = perSecond > 0 ? Progress.SHRINKING : Progress.GROWING;
+            long perSecond = (previous.bytes() - bytes) * 1000 / Await.millisSince(measuredNanos);
+            Recovery.Progress direction = perSecond > 0 ? Recovery.Progress.SHRINKING : Recovery.Progress.GROWING;
             return Optional.of(new Recovery(
                     node,
                     partitions.size(),
-                    perSecond == 0 ? Progress.UNCHANGED : direction,
+                    perSecond == 0 ? Recovery.Progress.UNCHANGED : direction,
                     bytes,
                     Math.abs(perSecond)));
         }
@@ -768,10 +766,6 @@ public class WatchIsr implements Callable<Integer> {
                     .map(replica -> replica.size())
                     .findFirst();
         }
-    }
-
-    private static int millisSince(long startNanos) {
-        return (int) Math.min(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), Integer.MAX_VALUE);
     }
 
     /** Takes snapshots at an interval, and reports the changes. Use it for one watch or one wait at a time. */
@@ -794,7 +788,7 @@ public class WatchIsr implements Callable<Integer> {
         private static final Duration MIN_CONFIRMATION_GRACE = Duration.ofSeconds(5);
 
         private final Supplier<Clients> connection;
-        private final Settings settings;
+        private final WatchSettings settings;
         private volatile Duration interval;
 
         private Snapshot reported = Snapshot.EMPTY;
@@ -811,10 +805,10 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** The connection is requested again until the cluster has responded. */
-        public Watcher(Supplier<Clients> connection, Settings settings) {
+        public Watcher(Supplier<Clients> connection, WatchSettings settings) {
             this.connection = connection;
             this.settings = settings;
-            interval = settings.interval;
+            interval = settings.interval();
         }
 
         /** Another thread may call this during a watch. */
@@ -834,12 +828,15 @@ public class WatchIsr implements Callable<Integer> {
                 }
 
                 // A dead broker that isn't fenced yet affects partitions whose ISR is still full.
-                boolean hasSkipped = now.watched.gaps.contains(Gap.MIN_ISR_SKIPPED);
-                if (hasSkipped && now.hasRespondingBroker() && !Collections.disjoint(now.downBrokers(), now.brokers)) {
+                boolean hasSkipped = now.watched().gaps().contains(WatchedTopics.Gap.MIN_ISR_SKIPPED);
+                if (hasSkipped
+                        && now.hasRespondingBroker()
+                        && !Collections.disjoint(now.downBrokers(), now.brokers())) {
                     return Next.CONFIRM;
                 }
 
-                boolean isMeasuring = now.recoveries.stream().anyMatch(each -> each.progress == Progress.MEASURING);
+                boolean isMeasuring =
+                        now.recoveries().stream().anyMatch(each -> each.progress() == Recovery.Progress.MEASURING);
                 return isMeasuring ? Next.POLL_LATER : Next.STOP;
             });
         }
@@ -864,12 +861,12 @@ public class WatchIsr implements Callable<Integer> {
             long deadlineNanos = System.nanoTime() + timeout.toNanos();
 
             // Snapshots share their topics until a new response arrives.
-            Set<Topics> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
-            Set<Topics> seenLate = Collections.newSetFromMap(new IdentityHashMap<>());
+            Set<WatchedTopics> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
+            Set<WatchedTopics> seenLate = Collections.newSetFromMap(new IdentityHashMap<>());
             return poll(deadlineNanos, listener, (now, isComplete) -> {
                 boolean holds = condition.test(now);
                 if (holds && isComplete) {
-                    confirmations.add(now.watched);
+                    confirmations.add(now.watched());
                 } else {
                     confirmations.clear();
                 }
@@ -881,11 +878,12 @@ public class WatchIsr implements Callable<Integer> {
 
                 long lateNanos = System.nanoTime() - deadlineNanos;
                 if (lateNanos > 0) {
-                    seenLate.add(now.watched);
+                    seenLate.add(now.watched());
                     boolean isRefuted = !holds && (seenLate.size() > 1 || !now.hasRespondingBroker());
                     if (isRefuted || lateNanos > confirmationGrace.toNanos()) {
                         String goal = condition instanceof Until ? "the state " + condition : "the expected state";
-                        throw missed("The cluster didn't reach " + goal + " within " + timeout.toMillis() + " ms", now);
+                        throw StateText.missed(
+                                "The cluster didn't reach " + goal + " within " + timeout.toMillis() + " ms", now);
                     }
                 }
                 return holds || lateNanos > 0 ? Next.CONFIRM : Next.POLL_LATER;
@@ -937,7 +935,7 @@ public class WatchIsr implements Callable<Integer> {
                 try {
                     return new Poller(connection.get(), settings);
                 } catch (Contact.Unreachable e) {
-                    boolean mayStart = settings.waitsForCluster
+                    boolean mayStart = settings.waitsForCluster()
                             && (e.problems.contains(Endpoint.CLOSED) || e.problems.contains(Endpoint.NO_ROUTE));
                     if (!mayStart || System.nanoTime() - deadlineNanos > 0) {
                         throw e;
@@ -966,13 +964,13 @@ public class WatchIsr implements Callable<Integer> {
         public boolean mayHideTopics(Snapshot now) throws ExecutionException, InterruptedException {
             Clients clients = connection.get();
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
-                if (now.total().partitions > 0) {
+                if (now.total().partitions() > 0) {
                     var config = ClusterNodes.settings(
                             client.admin(), client.contact().node().id(), clients.timeoutMs());
                     return !"".equals(config.get("authorizer.class.name"));
                 }
-                return ClusterNodes.topicsOnDisk(client.admin(), now.brokers).stream()
-                        .anyMatch(topic -> settings.includesInternal || !Topic.isInternal(topic));
+                return ClusterNodes.topicsOnDisk(client.admin(), now.brokers()).stream()
+                        .anyMatch(topic -> settings.includesInternal() || !Topic.isInternal(topic));
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof AuthorizationException) {
                     return true;
@@ -980,7 +978,19 @@ public class WatchIsr implements Callable<Integer> {
                 throw e;
             }
         }
+
+        public interface Listener {
+            /** The first snapshot is a change from {@link Snapshot#EMPTY}. */
+            default void onChange(Snapshot before, Snapshot now) {}
+
+            default void onSnapshot(Snapshot now) {}
+
+            /** This precedes each snapshot that has an active controller. */
+            default void onQuorum(QuorumSample quorum) {}
+        }
     }
+
+    // ---- The engine: results ----
 
     /**
      * The watched topics, as one response describes them.
@@ -988,7 +998,7 @@ public class WatchIsr implements Callable<Integer> {
      * @param partitions the same partitions, with their min ISRs and reassignments
      * @param uncounted the partitions of the internal topics, which appear only if they are unusable
      */
-    public record Topics(
+    public record WatchedTopics(
             Map<String, List<TopicPartitionInfo>> described,
             List<PartitionReplicas> partitions,
             Set<Gap> gaps,
@@ -997,27 +1007,27 @@ public class WatchIsr implements Callable<Integer> {
         private static final int MAX_PAUSE_MS = 15_000;
 
         /** Returns the topics without their min ISRs and reassignments. */
-        public static Topics of(Map<String, List<TopicPartitionInfo>> described) {
+        public static WatchedTopics of(Map<String, List<TopicPartitionInfo>> described) {
             List<PartitionReplicas> partitions = new ArrayList<>();
             described.forEach(
                     (topic, infos) -> infos.forEach(info -> partitions.add(PartitionReplicas.of(topic, info))));
-            return new Topics(described, partitions, Set.of(), List.of());
+            return new WatchedTopics(described, partitions, Set.of(), List.of());
         }
 
         /** Returns how long to wait before the next request, so that watching a large cluster doesn't burden it. */
         public Duration pause() {
             return Duration.ofMillis(Math.min(partitions.size() * 1000L / PARTITIONS_PER_SECOND, MAX_PAUSE_MS));
         }
-    }
 
-    /** A reason why the partitions' states may be incomplete. */
-    public enum Gap {
-        /** The min ISR was read only for the topics in which an ISR lacks a replica. */
-        MIN_ISR_SKIPPED,
-        MIN_ISR_DENIED,
-        REASSIGNMENTS_DENIED,
-        REASSIGNMENTS_UNKNOWN,
-        FOREIGN_METADATA
+        /** A reason why the partitions' states may be incomplete. */
+        public enum Gap {
+            /** The min ISR was read only for the topics in which an ISR lacks a replica. */
+            MIN_ISR_SKIPPED,
+            MIN_ISR_DENIED,
+            REASSIGNMENTS_DENIED,
+            REASSIGNMENTS_UNKNOWN,
+            FOREIGN_METADATA
+        }
     }
 
     /**
@@ -1030,21 +1040,21 @@ public class WatchIsr implements Callable<Integer> {
         static Recovery withoutSize(int node, int partitions, Progress progress) {
             return new Recovery(node, partitions, progress, null, null);
         }
-    }
 
-    public enum Progress {
-        MEASURING,
-        FIRST_ESTIMATE,
-        SHRINKING,
-        UNCHANGED,
-        GROWING,
-        OFFLINE_DIRECTORY,
-        DENIED,
-        UNKNOWN;
+        public enum Progress {
+            MEASURING,
+            FIRST_ESTIMATE,
+            SHRINKING,
+            UNCHANGED,
+            GROWING,
+            OFFLINE_DIRECTORY,
+            DENIED,
+            UNKNOWN;
 
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            }
         }
     }
 
@@ -1066,7 +1076,7 @@ public class WatchIsr implements Callable<Integer> {
             Set<Integer> running,
             Set<Integer> absentVoters,
             Set<Integer> rejecting,
-            Topics watched,
+            WatchedTopics watched,
             List<Recovery> recoveries) {
         static final Snapshot EMPTY = new Snapshot("", Quorum.ledBy(0, -1), List.of(), Map.of(), Set.of(), Map.of());
 
@@ -1078,11 +1088,21 @@ public class WatchIsr implements Callable<Integer> {
                 Map<Integer, Port> nodes,
                 Set<Integer> controllers,
                 Map<String, List<TopicPartitionInfo>> topics) {
-            this(ts, quorum, brokers, nodes, controllers, Set.of(), Set.of(), Set.of(), Topics.of(topics), List.of());
+            this(
+                    ts,
+                    quorum,
+                    brokers,
+                    nodes,
+                    controllers,
+                    Set.of(),
+                    Set.of(),
+                    Set.of(),
+                    WatchedTopics.of(topics),
+                    List.of());
         }
 
         public Map<String, List<TopicPartitionInfo>> topics() {
-            return watched.described;
+            return watched.described();
         }
 
         public int controller() {
@@ -1099,11 +1119,11 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public ReplicaCounts total() {
-            return ReplicaCounts.of(watched.partitions);
+            return ReplicaCounts.of(watched.partitions());
         }
 
         public Map<String, ReplicaCounts> countsByTopic() {
-            var byTopic = watched.partitions.stream().collect(groupingBy(partition -> partition.topic()));
+            var byTopic = watched.partitions().stream().collect(groupingBy(partition -> partition.topic()));
             Map<String, ReplicaCounts> counts = new TreeMap<>();
             topics().keySet()
                     .forEach(name -> counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()))));
@@ -1112,11 +1132,11 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns the unhealthy partitions, worst first. Unlike the counts, this doesn't wait for any fencing. */
         public List<AffectedPartition> affected() {
-            return AffectedPartition.worstFirst(watched.partitions, downBrokers(), alive());
+            return AffectedPartition.worstFirst(watched.partitions(), downBrokers(), alive());
         }
 
         List<AffectedPartition> unusableInternal() {
-            return AffectedPartition.worstFirst(watched.uncounted, downBrokers(), alive()).stream()
+            return AffectedPartition.worstFirst(watched.uncounted(), downBrokers(), alive()).stream()
                     .filter(partition -> partition.state().blocksWrites())
                     .toList();
         }
@@ -1129,7 +1149,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public boolean isUnderstood() {
-            return !watched.gaps.contains(Gap.FOREIGN_METADATA);
+            return !watched.gaps().contains(WatchedTopics.Gap.FOREIGN_METADATA);
         }
 
         public Set<Integer> allNodes() {
@@ -1159,7 +1179,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         List<PartitionReplicas> reassigned() {
-            return watched.partitions.stream()
+            return watched.partitions().stream()
                     .filter(partition -> !partition.adding().isEmpty())
                     .toList();
         }
@@ -1168,7 +1188,7 @@ public class WatchIsr implements Callable<Integer> {
         public Set<Integer> allBrokers() {
             Set<Integer> all = new TreeSet<>(nodes.keySet());
             all.removeAll(controllers);
-            watched.partitions.forEach(partition -> all.addAll(partition.replicas()));
+            watched.partitions().forEach(partition -> all.addAll(partition.replicas()));
             return all;
         }
 
@@ -1248,7 +1268,7 @@ public class WatchIsr implements Callable<Integer> {
         /** This also waits for a reassignment, because a restart in the middle of one is risky. */
         boolean isInSync() {
             boolean areTopicsInSync = missingTopics().isEmpty()
-                    && watched.partitions.stream()
+                    && watched.partitions().stream()
                             .allMatch(partition -> partition.isOnline() && partition.hasFullIsr());
             boolean hasController = !quorum.isLeaderless()
                     && quorum.status != QuorumStatus.UNKNOWN
@@ -1277,6 +1297,55 @@ public class WatchIsr implements Callable<Integer> {
                     .map(each -> List.of(each.replicas().partition(), each.state(), each.liveIsr()))
                     .toList();
         }
+
+        /**
+         * The controller and the epoch are -1 unless the status is ACTIVE.
+         *
+         * @param since when the quorum stopped responding, or null if it responds
+         * @param mayBeEarlier whether it didn't respond from the start of the watch
+         */
+        public record Quorum(QuorumStatus status, int controller, long epoch, Instant since, boolean mayBeEarlier) {
+            public static Quorum ledBy(int controller, long epoch) {
+                return new Quorum(QuorumStatus.ACTIVE, controller, epoch, null, false);
+            }
+
+            public boolean isLeaderless() {
+                return status.isLeaderless();
+            }
+        }
+
+        enum NodeProblem {
+            DOWN,
+            FENCED,
+            SILENT,
+            REJECTS,
+            NOT_VOTING
+        }
+
+        /** The states of a port that the output distinguishes. */
+        public enum Port {
+            ANSWERS(PortState.RESPONDS),
+            REFUSES(PortState.CLOSED),
+            SILENT(PortState.SILENT);
+
+            private final PortState state;
+
+            Port(PortState state) {
+                this.state = state;
+            }
+
+            static Port of(PortState state) {
+                return Stream.of(values())
+                        .filter(port -> port.state == state)
+                        .findFirst()
+                        .orElse(SILENT);
+            }
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
     }
 
     /** The partitions and replicas of one topic, or of all. A topic that doesn't exist has no partitions. */
@@ -1300,55 +1369,6 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /**
-     * The controller and the epoch are -1 unless the status is ACTIVE.
-     *
-     * @param since when the quorum stopped responding, or null if it responds
-     * @param mayBeEarlier whether it didn't respond from the start of the watch
-     */
-    public record Quorum(QuorumStatus status, int controller, long epoch, Instant since, boolean mayBeEarlier) {
-        public static Quorum ledBy(int controller, long epoch) {
-            return new Quorum(QuorumStatus.ACTIVE, controller, epoch, null, false);
-        }
-
-        public boolean isLeaderless() {
-            return status.isLeaderless();
-        }
-    }
-
-    enum NodeProblem {
-        DOWN,
-        FENCED,
-        SILENT,
-        REJECTS,
-        NOT_VOTING
-    }
-
-    /** The states of a port that the output distinguishes. */
-    public enum Port {
-        ANSWERS(PortState.RESPONDS),
-        REFUSES(PortState.CLOSED),
-        SILENT(PortState.SILENT);
-
-        private final PortState state;
-
-        Port(PortState state) {
-            this.state = state;
-        }
-
-        static Port of(PortState state) {
-            return Stream.of(values())
-                    .filter(port -> port.state == state)
-                    .findFirst()
-                    .orElse(SILENT);
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     /** The conditions of --until. Only no-quorum can hold while the metadata is frozen. */
     public enum Until implements Predicate<Snapshot> {
         IN_SYNC,
@@ -1360,7 +1380,7 @@ public class WatchIsr implements Callable<Integer> {
         public boolean test(Snapshot now) {
             return switch (this) {
                 case IN_SYNC -> now.isInSync();
-                case UNDER_REPLICATED -> now.alive() && now.total().underReplicated > 0;
+                case UNDER_REPLICATED -> now.alive() && now.total().underReplicated() > 0;
                 case OFFLINE -> now.alive() && now.total().offline() > 0;
                 case NO_QUORUM -> !now.alive();
             };
@@ -1374,36 +1394,30 @@ public class WatchIsr implements Callable<Integer> {
 
     // ---- The output ----
 
-    /** No list in a line has more items than this, however large the cluster is. */
-    private static final int MAX_LISTED = 5;
-
-    record NodeEvent(int node, String state) {}
-
-    record ControllerEvent(int controller, long epoch) {}
-
-    record OfflineEvent(String topic, int partition) {}
-
-    record TopicCounts(int inSync, int online, int partitions, int replicas) {}
-
     /** Turns each change into events. */
-    public static class Events implements Listener {
+    public static class IsrEvents implements Watcher.Listener {
         private final EventSink sink;
 
-        public Events(EventSink sink) {
+        public IsrEvents(EventSink sink) {
             this.sink = sink;
         }
 
         @Override
         public void onChange(Snapshot before, Snapshot now) {
-            now.nodes.forEach((id, port) -> {
-                if (port != before.nodes.get(id)) {
+            now.nodes().forEach((id, port) -> {
+                if (port != before.nodes().get(id)) {
                     sink.emit("node", new NodeEvent(id, port.toString()));
                 }
             });
 
-            boolean isKnown = now.quorum.status == QuorumStatus.ACTIVE || now.quorum.isLeaderless();
-            if (isKnown && (now.controller() != before.controller() || now.quorum.epoch != before.quorum.epoch)) {
-                sink.emit("controller", new ControllerEvent(now.controller(), now.quorum.epoch));
+            boolean isKnown =
+                    now.quorum().status() == QuorumStatus.ACTIVE || now.quorum().isLeaderless();
+            if (isKnown
+                    && (now.controller() != before.controller()
+                            || now.quorum().epoch() != before.quorum().epoch())) {
+                sink.emit(
+                        "controller",
+                        new ControllerEvent(now.controller(), now.quorum().epoch()));
             }
 
             sink.emit("isr", isrFields(now));
@@ -1415,50 +1429,65 @@ public class WatchIsr implements Callable<Integer> {
         Map<String, Object> isrFields(Snapshot now) {
             Map<String, TopicCounts> topics = new TreeMap<>();
             now.countsByTopic().forEach((name, counts) -> {
-                topics.put(name, new TopicCounts(counts.inSync, counts.online, counts.partitions, counts.replicas));
+                topics.put(
+                        name,
+                        new TopicCounts(counts.inSync(), counts.online(), counts.partitions(), counts.replicas()));
             });
             var needs = Map.of(QuorumStatus.DENIED, "DESCRIBE on the cluster", QuorumStatus.UNSUPPORTED, "KRaft");
 
             ReplicaCounts total = now.total();
             Map<String, Object> event = new LinkedHashMap<>();
-            event.put("online", total.online);
-            event.put("partitions", total.partitions);
-            event.put("underReplicated", total.underReplicated);
-            event.put("inSync", total.inSync);
-            event.put("replicas", total.replicas);
-            event.put("brokers", now.brokers);
+            event.put("online", total.online());
+            event.put("partitions", total.partitions());
+            event.put("underReplicated", total.underReplicated());
+            event.put("inSync", total.inSync());
+            event.put("replicas", total.replicas());
+            event.put("brokers", now.brokers());
             event.put("topics", topics);
             event.put("controller", now.controller());
-            event.put("epoch", now.quorum.epoch);
-            event.put("answering", now.nodesWith(Port.ANSWERS));
-            event.put("frozenSince", now.alive() ? null : Output.timestamp(now.quorum.since));
-            event.put("controllers", now.controllers);
-            event.put("needs", needs.get(now.quorum.status));
+            event.put("epoch", now.quorum().epoch());
+            event.put("answering", now.nodesWith(Snapshot.Port.ANSWERS));
+            event.put(
+                    "frozenSince",
+                    now.alive() ? null : Output.timestamp(now.quorum().since()));
+            event.put("controllers", now.controllers());
+            event.put("needs", needs.get(now.quorum().status()));
             return event;
         }
 
         private static Set<OfflineEvent> offline(Snapshot snapshot) {
             Set<OfflineEvent> offline = new LinkedHashSet<>();
-            snapshot.watched.partitions.stream()
+            snapshot.watched().partitions().stream()
                     .filter(partition -> !partition.isOnline())
                     .forEach(each -> offline.add(
                             new OfflineEvent(each.topic(), each.partition().partition())));
             return offline;
         }
+
+        record NodeEvent(int node, String state) {}
+
+        record ControllerEvent(int controller, long epoch) {}
+
+        record OfflineEvent(String topic, int partition) {}
+
+        record TopicCounts(int inSync, int online, int partitions, int replicas) {}
     }
 
     /** Prints the whole state for each change. A terminal shows only the news, above a view of the state. */
-    private final class Report extends Events implements AutoCloseable {
+    static final class IsrReport extends IsrEvents implements AutoCloseable {
         private static final int ONCE_TABLE_LINES = 12;
 
-        private final StatusArea screen = output.json || once ? StatusArea.none() : StatusArea.on(output.out);
+        private final Output output;
+        private final StatusArea screen;
         private final long startNanos = System.nanoTime();
         private List<Recovery> reportedRecoveries = List.of();
         private int changes;
 
-        Report() {
+        IsrReport(Output output, StatusArea screen) {
             super(output::emit);
-            screen.colorizer = line -> StatusArea.COLOR_ENABLED ? paint(line) : line;
+            this.output = output;
+            this.screen = screen;
+            screen.colorizer = line -> StatusArea.COLOR_ENABLED ? Screen.paint(line) : line;
         }
 
         void printOnce(Snapshot now) {
@@ -1466,7 +1495,7 @@ public class WatchIsr implements Callable<Integer> {
 
             Findings findings = new Findings(now);
             findings.headlineText().ifPresent(output::printSentence);
-            describe(now).forEach(line -> output.printSentence(line));
+            StateText.describe(now).forEach(line -> output.printSentence(line));
             findings.notes().forEach(note -> output.printSentence(note.text()));
             if (!findings.listed.isEmpty()) {
                 output.print("");
@@ -1488,7 +1517,7 @@ public class WatchIsr implements Callable<Integer> {
                                 .map(AffectedPartition::eventFields)
                                 .toList());
                 event.put("reassignments", now.reassigned().size());
-                event.put("recoveries", now.recoveries);
+                event.put("recoveries", now.recoveries());
                 event.put(
                         "notShown",
                         findings.unknowns().stream().map(Finding::text).toList());
@@ -1502,14 +1531,14 @@ public class WatchIsr implements Callable<Integer> {
             changes += before.equals(Snapshot.EMPTY) ? 0 : 1;
             if (screen.isOn()) {
                 screen.clear();
-                news(before, now, screen.width()).forEach(output::print);
+                StateText.news(before, now, screen.width()).forEach(output::print);
             } else {
                 Findings findings = new Findings(now);
-                List<String> parts = describe(now);
-                parts.addAll(isrMoves(before, now));
+                List<String> parts = StateText.describe(now);
+                parts.addAll(StateText.isrMoves(before, now));
                 findings.headlineText().ifPresent(headline -> parts.add(0, headline));
                 findings.unknowns().forEach(unknown -> parts.add(unknown.text()));
-                output.print(now.ts + " " + String.join(" | ", parts));
+                output.print(now.ts() + " " + String.join(" | ", parts));
             }
         }
 
@@ -1523,26 +1552,28 @@ public class WatchIsr implements Callable<Integer> {
 
         /** The number of partitions changes between the estimates too, but the state's own line covers that. */
         private void reportRecoveries(Snapshot now) {
-            for (Recovery recovery : now.recoveries) {
+            for (Recovery recovery : now.recoveries()) {
                 boolean isKnown = reportedRecoveries.stream()
-                        .anyMatch(old -> old.node == recovery.node
-                                && old.progress == recovery.progress
-                                && Objects.equals(old.bytes, recovery.bytes));
-                if (!isKnown && recovery.progress != Progress.MEASURING) {
+                        .anyMatch(old -> old.node() == recovery.node()
+                                && old.progress() == recovery.progress()
+                                && Objects.equals(old.bytes(), recovery.bytes()));
+                if (!isKnown && recovery.progress() != Recovery.Progress.MEASURING) {
                     output.emit("recovery", recovery);
                     if (!screen.isOn()) {
-                        output.print(now.ts + " " + Findings.describe(recovery).text());
+                        output.print(
+                                now.ts() + " " + Findings.describe(recovery).text());
                     }
                 }
             }
-            reportedRecoveries = now.recoveries;
+            reportedRecoveries = now.recoveries();
         }
 
         /** If all topics are hidden, success would invite a script to take down the next node. */
         void sayWhatWasChecked(Snapshot now, boolean mayHideTopics) {
-            int partitions = now.total().partitions;
+            int partitions = now.total().partitions();
             if (partitions > 0) {
-                String scope = countOf(now.topics().size(), "topic") + " with " + countOf(partitions, "partition");
+                String scope = Phrases.countOf(now.topics().size(), "topic") + " with "
+                        + Phrases.countOf(partitions, "partition");
                 String limit = " Only topics that the principal is authorized to see are included.";
                 output.say("Checked %s.%s", scope, mayHideTopics ? limit : "");
             } else if (mayHideTopics) {
@@ -1552,7 +1583,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         void sayInterrupted() {
-            output.say("Watched for %.1f s and saw %s.", seconds(), countOf(changes, "change"));
+            output.say("Watched for %.1f s and saw %s.", seconds(), Phrases.countOf(changes, "change"));
         }
 
         private double seconds() {
@@ -1565,58 +1596,7 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** The sentences that describe a cluster. The dashboard has a translation for each of them. */
-    public enum Sentence {
-        QUORUM_LOST("The quorum is lost."),
-        NO_CONTROLLER("There is no active controller."),
-        DOWN("{1|Node|Nodes} %2$s {1|is|are} down."),
-        FENCED("{1|Node|Nodes} %2$s {1|is|are} running, but fenced."),
-        SILENT("{1|Node|Nodes} %2$s {1|doesn't|don't} respond."),
-        REJECTS("{1|Node|Nodes} %2$s {1|rejects|reject} the credentials or the TLS handshake."),
-        OFFLINE("%2$s {1|is|are} offline."),
-        MANY_OFFLINE("%1$s partitions are offline, such as %2$s."),
-        REFUSING("%2$s {1|refuses|refuse} acks=all."),
-        MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
-        NOT_VOTING("{1|Voter|Voters} %2$s {1|doesn't|don't} follow the active controller."),
-        INTERNAL("%1$s {1|partition|partitions} of %2$s {1|is|are} unusable."),
-        FOREIGN_METADATA("The replicas' state is unknown, because the metadata doesn't follow Kafka's rules."),
-        STUCK("In %1$s {1|partition|partitions}, acks=all waits for a replica that is down."),
-        LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
-        OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
-        REASSIGNED("%1$s {1|partition is|partitions are} being reassigned."),
-        BEHIND("Node %2$s is behind in %1$s {1|partition|partitions}."),
-        ESTIMATE("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}."),
-        SHRINKING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, shrinking by %4$s/s."),
-        UNCHANGED("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, and that isn't shrinking."),
-        GROWING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, growing by %4$s/s."),
-        REJOINING("Node %2$s hasn't joined %1$s {1|ISR|ISRs} yet, although its logs are as large as the leaders'."),
-        OFFLINE_DIRECTORY("Node %2$s has an offline log directory, and is behind in %1$s {1|partition|partitions}."),
-        SIZES_DENIED(
-                "Node %2$s is behind in %1$s {1|partition|partitions}. An estimate needs DESCRIBE on the cluster."),
-        MORE_BEHIND("%1$s more {1|node is|nodes are} behind."),
-        MIN_ISR_UNKNOWN("%1$s {1|partition|partitions} may refuse acks=all, because the min ISR is unknown."),
-        MIN_ISR_DENIED("Reading the min ISR needs DESCRIBE_CONFIGS on the topics."),
-        REASSIGNMENTS_UNKNOWN("The reassignments are unknown, so a new replica counts as missing."),
-        REASSIGNMENTS_DENIED("Reading the reassignments needs DESCRIBE on the cluster.");
-
-        /** The first argument is a count, which chooses between the singular and the plural in {1|is|are}. */
-        public final String template;
-
-        Sentence(String template) {
-            this.template = template;
-        }
-
-        public String key() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-
-        Finding with(int count, String... words) {
-            return new Finding(
-                    this,
-                    Stream.<Object>concat(Stream.of(count), Stream.of(words)).toList());
-        }
-    }
-
+    /** One fact about a cluster, as a sentence and its arguments. */
     public record Finding(Sentence sentence, List<Object> arguments) {
         public String text() {
             Object[] values = arguments.toArray();
@@ -1624,6 +1604,60 @@ public class WatchIsr implements Callable<Integer> {
                     sentence.template.replaceAll("\\{1\\|([^|]*)\\|([^}]*)}", values[0].equals(1) ? "$1" : "$2");
             values[0] = String.format(Locale.ROOT, "%,d", (Integer) values[0]);
             return String.format(Locale.ROOT, format, values);
+        }
+
+        /** The sentences that describe a cluster. The dashboard has a translation for each of them. */
+        public enum Sentence {
+            QUORUM_LOST("The quorum is lost."),
+            NO_CONTROLLER("There is no active controller."),
+            DOWN("{1|Node|Nodes} %2$s {1|is|are} down."),
+            FENCED("{1|Node|Nodes} %2$s {1|is|are} running, but fenced."),
+            SILENT("{1|Node|Nodes} %2$s {1|doesn't|don't} respond."),
+            REJECTS("{1|Node|Nodes} %2$s {1|rejects|reject} the credentials or the TLS handshake."),
+            OFFLINE("%2$s {1|is|are} offline."),
+            MANY_OFFLINE("%1$s partitions are offline, such as %2$s."),
+            REFUSING("%2$s {1|refuses|refuse} acks=all."),
+            MANY_REFUSING("%1$s partitions refuse acks=all, such as %2$s."),
+            NOT_VOTING("{1|Voter|Voters} %2$s {1|doesn't|don't} follow the active controller."),
+            INTERNAL("%1$s {1|partition|partitions} of %2$s {1|is|are} unusable."),
+            FOREIGN_METADATA("The replicas' state is unknown, because the metadata doesn't follow Kafka's rules."),
+            STUCK("In %1$s {1|partition|partitions}, acks=all waits for a replica that is down."),
+            LACKING("%1$s {1|partition lacks|partitions lack} a replica."),
+            OTHERS_LACKING("%1$s other {1|partition lacks|partitions lack} a replica."),
+            REASSIGNED("%1$s {1|partition is|partitions are} being reassigned."),
+            BEHIND("Node %2$s is behind in %1$s {1|partition|partitions}."),
+            ESTIMATE("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}."),
+            SHRINKING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, shrinking by %4$s/s."),
+            UNCHANGED("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, and that isn't shrinking."),
+            GROWING("Node %2$s lacks an estimated %3$s in %1$s {1|partition|partitions}, growing by %4$s/s."),
+            REJOINING("Node %2$s hasn't joined %1$s {1|ISR|ISRs} yet, although its logs are as large as the leaders'."),
+            OFFLINE_DIRECTORY(
+                    "Node %2$s has an offline log directory, and is behind in %1$s {1|partition|partitions}."),
+            SIZES_DENIED(
+                    "Node %2$s is behind in %1$s {1|partition|partitions}. An estimate needs DESCRIBE on the cluster."),
+            MORE_BEHIND("%1$s more {1|node is|nodes are} behind."),
+            MIN_ISR_UNKNOWN("%1$s {1|partition|partitions} may refuse acks=all, because the min ISR is unknown."),
+            MIN_ISR_DENIED("Reading the min ISR needs DESCRIBE_CONFIGS on the topics."),
+            REASSIGNMENTS_UNKNOWN("The reassignments are unknown, so a new replica counts as missing."),
+            REASSIGNMENTS_DENIED("Reading the reassignments needs DESCRIBE on the cluster.");
+
+            /** The first argument is a count, which chooses between the singular and the plural in {1|is|are}. */
+            public final String template;
+
+            Sentence(String template) {
+                this.template = template;
+            }
+
+            public String key() {
+                return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            }
+
+            Finding with(int count, String... words) {
+                return new Finding(
+                        this,
+                        Stream.<Object>concat(Stream.of(count), Stream.of(words))
+                                .toList());
+            }
         }
     }
 
@@ -1635,7 +1669,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private final Snapshot now;
         private final List<AffectedPartition> affected;
-        private final List<AffectedPartition> listed;
+        final List<AffectedPartition> listed;
 
         public Findings(Snapshot now) {
             this.now = now;
@@ -1646,16 +1680,16 @@ public class WatchIsr implements Callable<Integer> {
         /** The list is empty if the cluster is healthy and at rest. */
         public List<Finding> headline() {
             List<Finding> findings = new ArrayList<>();
-            if (now.quorum.isLeaderless()) {
-                findings.add((now.alive() ? Sentence.NO_CONTROLLER : Sentence.QUORUM_LOST).with(1));
+            if (now.quorum().isLeaderless()) {
+                findings.add((now.alive() ? Finding.Sentence.NO_CONTROLLER : Finding.Sentence.QUORUM_LOST).with(1));
             }
             now.nodeProblems()
                     .forEach((problem, ids) ->
                             findings.add(sentenceFor(problem).with(ids.size(), Phrases.firstOf(ids, ids.size()))));
 
-            name(PartitionState.NO_LEADER, Sentence.OFFLINE, Sentence.MANY_OFFLINE)
+            name(PartitionState.NO_LEADER, Finding.Sentence.OFFLINE, Finding.Sentence.MANY_OFFLINE)
                     .ifPresent(findings::add);
-            name(PartitionState.UNDER_MIN_ISR, Sentence.REFUSING, Sentence.MANY_REFUSING)
+            name(PartitionState.UNDER_MIN_ISR, Finding.Sentence.REFUSING, Finding.Sentence.MANY_REFUSING)
                     .ifPresent(findings::add);
             List<AffectedPartition> internal = now.unusableInternal();
             if (!internal.isEmpty()) {
@@ -1663,22 +1697,23 @@ public class WatchIsr implements Callable<Integer> {
                         .map(AffectedPartition::topic)
                         .distinct()
                         .collect(joining(", "));
-                findings.add(Sentence.INTERNAL.with(internal.size(), topics));
+                findings.add(Finding.Sentence.INTERNAL.with(internal.size(), topics));
             }
             if (!now.isUnderstood()) {
-                findings.add(Sentence.FOREIGN_METADATA.with(1));
+                findings.add(Finding.Sentence.FOREIGN_METADATA.with(1));
             }
 
             int stuck = (int) partitionsAtRisk().filter(this::isStuck).count();
             if (stuck > 0) {
-                findings.add(Sentence.STUCK.with(stuck));
+                findings.add(Finding.Sentence.STUCK.with(stuck));
             }
             int atRisk = (int) partitionsAtRisk().count() - stuck;
             if (atRisk > 0) {
-                findings.add((atRisk < affected.size() ? Sentence.OTHERS_LACKING : Sentence.LACKING).with(atRisk));
+                findings.add((atRisk < affected.size() ? Finding.Sentence.OTHERS_LACKING : Finding.Sentence.LACKING)
+                        .with(atRisk));
             }
             if (!now.reassigned().isEmpty()) {
-                findings.add(Sentence.REASSIGNED.with(now.reassigned().size()));
+                findings.add(Finding.Sentence.REASSIGNED.with(now.reassigned().size()));
             }
             return findings;
         }
@@ -1694,13 +1729,13 @@ public class WatchIsr implements Callable<Integer> {
 
         /** The node that lacks the most data comes first. */
         public List<Finding> progress() {
-            List<Finding> findings = now.recoveries.stream()
+            List<Finding> findings = now.recoveries().stream()
                     .sorted(Comparator.comparing(Recovery::bytes, Comparator.nullsFirst(Comparator.reverseOrder())))
                     .limit(MAX_RECOVERIES)
                     .map(Findings::describe)
                     .collect(toCollection(ArrayList::new));
-            if (now.recoveries.size() > MAX_RECOVERIES) {
-                findings.add(Sentence.MORE_BEHIND.with(now.recoveries.size() - MAX_RECOVERIES));
+            if (now.recoveries().size() > MAX_RECOVERIES) {
+                findings.add(Finding.Sentence.MORE_BEHIND.with(now.recoveries().size() - MAX_RECOVERIES));
             }
             return findings;
         }
@@ -1708,25 +1743,25 @@ public class WatchIsr implements Callable<Integer> {
         /** A missing fact is mentioned only if it could change the state of a partition. */
         List<Finding> unknowns() {
             List<Finding> findings = new ArrayList<>();
-            Set<Gap> gaps = now.watched.gaps;
+            Set<WatchedTopics.Gap> gaps = now.watched().gaps();
             long withoutMinIsr = partitionsAtRisk()
                     .filter(partition -> partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR)
                     .count();
             if (withoutMinIsr > 0) {
-                findings.add(Sentence.MIN_ISR_UNKNOWN.with((int) withoutMinIsr));
-                if (gaps.contains(Gap.MIN_ISR_DENIED)) {
-                    findings.add(Sentence.MIN_ISR_DENIED.with(1));
+                findings.add(Finding.Sentence.MIN_ISR_UNKNOWN.with((int) withoutMinIsr));
+                if (gaps.contains(WatchedTopics.Gap.MIN_ISR_DENIED)) {
+                    findings.add(Finding.Sentence.MIN_ISR_DENIED.with(1));
                 }
             }
 
             // A replica on a broker that is down counts as missing even if it is new.
             Set<Integer> down = now.downBrokers();
-            boolean isDenied = gaps.contains(Gap.REASSIGNMENTS_DENIED);
+            boolean isDenied = gaps.contains(WatchedTopics.Gap.REASSIGNMENTS_DENIED);
             boolean mayBeNew = affected.stream().anyMatch(partition -> !down.containsAll(partition.missing()));
-            if (mayBeNew && (isDenied || gaps.contains(Gap.REASSIGNMENTS_UNKNOWN))) {
-                findings.add(Sentence.REASSIGNMENTS_UNKNOWN.with(1));
+            if (mayBeNew && (isDenied || gaps.contains(WatchedTopics.Gap.REASSIGNMENTS_UNKNOWN))) {
+                findings.add(Finding.Sentence.REASSIGNMENTS_UNKNOWN.with(1));
                 if (isDenied) {
-                    findings.add(Sentence.REASSIGNMENTS_DENIED.with(1));
+                    findings.add(Finding.Sentence.REASSIGNMENTS_DENIED.with(1));
                 }
             }
             return findings;
@@ -1736,13 +1771,13 @@ public class WatchIsr implements Callable<Integer> {
             return affected.stream().filter(partition -> !partition.state().blocksWrites());
         }
 
-        private static Sentence sentenceFor(NodeProblem problem) {
+        private static Finding.Sentence sentenceFor(Snapshot.NodeProblem problem) {
             return switch (problem) {
-                case DOWN -> Sentence.DOWN;
-                case FENCED -> Sentence.FENCED;
-                case SILENT -> Sentence.SILENT;
-                case REJECTS -> Sentence.REJECTS;
-                case NOT_VOTING -> Sentence.NOT_VOTING;
+                case DOWN -> Finding.Sentence.DOWN;
+                case FENCED -> Finding.Sentence.FENCED;
+                case SILENT -> Finding.Sentence.SILENT;
+                case REJECTS -> Finding.Sentence.REJECTS;
+                case NOT_VOTING -> Finding.Sentence.NOT_VOTING;
             };
         }
 
@@ -1752,7 +1787,7 @@ public class WatchIsr implements Callable<Integer> {
                     && partition.liveIsr().size() < partition.replicas().isr().size();
         }
 
-        private Optional<Finding> name(PartitionState state, Sentence few, Sentence many) {
+        private Optional<Finding> name(PartitionState state, Finding.Sentence few, Finding.Sentence many) {
             List<String> names = affected.stream()
                     .filter(partition -> partition.state() == state)
                     .map(AffectedPartition::name)
@@ -1768,23 +1803,23 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         static Finding describe(Recovery recovery) {
-            Sentence sentence = switch (recovery.progress) {
-                case MEASURING, UNKNOWN -> Sentence.BEHIND;
-                case FIRST_ESTIMATE -> Sentence.ESTIMATE;
-                case SHRINKING -> Sentence.SHRINKING;
-                case UNCHANGED -> Sentence.UNCHANGED;
-                case GROWING -> Sentence.GROWING;
-                case OFFLINE_DIRECTORY -> Sentence.OFFLINE_DIRECTORY;
-                case DENIED -> Sentence.SIZES_DENIED;
+            Finding.Sentence sentence = switch (recovery.progress()) {
+                case MEASURING, UNKNOWN -> Finding.Sentence.BEHIND;
+                case FIRST_ESTIMATE -> Finding.Sentence.ESTIMATE;
+                case SHRINKING -> Finding.Sentence.SHRINKING;
+                case UNCHANGED -> Finding.Sentence.UNCHANGED;
+                case GROWING -> Finding.Sentence.GROWING;
+                case OFFLINE_DIRECTORY -> Finding.Sentence.OFFLINE_DIRECTORY;
+                case DENIED -> Finding.Sentence.SIZES_DENIED;
             };
-            if (Objects.equals(recovery.bytes, 0L)) {
-                sentence = Sentence.REJOINING;
+            if (Objects.equals(recovery.bytes(), 0L)) {
+                sentence = Finding.Sentence.REJOINING;
             }
             return sentence.with(
-                    recovery.partitions,
-                    String.valueOf(recovery.node),
-                    formatBytes(recovery.bytes),
-                    formatBytes(recovery.bytesPerSecond));
+                    recovery.partitions(),
+                    String.valueOf(recovery.node()),
+                    formatBytes(recovery.bytes()),
+                    formatBytes(recovery.bytesPerSecond()));
         }
 
         private static String formatBytes(Long bytes) {
@@ -1827,12 +1862,12 @@ public class WatchIsr implements Callable<Integer> {
         List<String> lines(long seconds) {
             ReplicaCounts total = now.total();
             findings.headlineText().ifPresent(this::addWrapped);
-            lines.add(withoutDates(describeQuorum(now.quorum)) + " | watched " + seconds + " s");
+            lines.add(StateText.withoutDates(StateText.describeQuorum(now.quorum())) + " | watched " + seconds + " s");
 
             // Frozen metadata still names dead leaders, so its count of offline partitions would mislead.
-            String offline = now.alive() ? " | offline " + total.offline() + " of " + total.partitions : "";
-            lines.add(
-                    lastKnown(now) + "in-sync replicas " + inSync(total) + " | URP " + total.underReplicated + offline);
+            String offline = now.alive() ? " | offline " + total.offline() + " of " + total.partitions() : "";
+            lines.add(StateText.lastKnown(now) + "in-sync replicas " + StateText.inSync(total) + " | URP "
+                    + total.underReplicated() + offline);
             findings.notes().forEach(note -> addWrapped(note.text()));
 
             int free = height - lines.size();
@@ -1852,7 +1887,9 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private void addWrapped(String text) {
-            TerminalWidth.wrap(Output.printable(text), width).lines().forEach(line -> lines.addAll(split(line, width)));
+            TerminalWidth.wrap(Output.printable(text), width)
+                    .lines()
+                    .forEach(line -> lines.addAll(Table.split(line, width)));
         }
 
         static List<String> partitionTable(List<AffectedPartition> affected, int width, int maxLines) {
@@ -1865,7 +1902,7 @@ public class WatchIsr implements Callable<Integer> {
                         partition.name(),
                         partition.state().label(),
                         leader < 0 ? unnamed : named,
-                        commas(partition.liveIsr()),
+                        StateText.commas(partition.liveIsr()),
                         minIsr == PartitionReplicas.UNKNOWN_MIN_ISR ? "?" : String.valueOf(minIsr));
             });
             var header = List.of("TOPIC-PARTITION", "STATE", "LEADER", "ISR", "MIN");
@@ -1892,7 +1929,7 @@ public class WatchIsr implements Callable<Integer> {
                 rows.add(List.of(
                         String.valueOf(id),
                         now.describePort(id),
-                        now.brokers.contains(id) ? unfenced : absent,
+                        now.brokers().contains(id) ? unfenced : absent,
                         String.valueOf(isrs.getOrDefault(id, 0)),
                         id == now.controller() ? "active controller" : ""));
             }
@@ -1906,17 +1943,28 @@ public class WatchIsr implements Callable<Integer> {
                     .limit(Math.max(0, maxLines))
                     .map(name -> {
                         ReplicaCounts topic = counts.get(name);
-                        String inSync = topic.partitions == 0 ? "no such topic" : inSync(topic);
+                        String inSync = topic.partitions() == 0 ? "no such topic" : StateText.inSync(topic);
                         return List.of(
-                                name, inSync, String.valueOf(topic.underReplicated), String.valueOf(topic.offline()));
+                                name, inSync, String.valueOf(topic.underReplicated()), String.valueOf(topic.offline()));
                     });
             return new Table("topic", List.of("TOPIC", "IN SYNC", "URP", "OFFLINE"), rows.toList(), counts.size())
                     .fit(width, maxLines);
         }
+
+        public static String paint(String line) {
+            String red =
+                    "\\b(refuses?( acks=all)?|silent|fenced|quorum( is)? lost|(?<=is |are )(down|offline)|no leader"
+                            + "|under min ISR|[Nn]o active controller|offline [1-9]\\d*)\\b";
+            String green = "\\b(answers|up(?! .frozen)|(?<![Nn]o )active controller)\\b";
+            String yellow = "\\b(frozen|URP [1-9]\\d*)\\b";
+            return line.replaceAll(red, "\033[31m$1\033[m")
+                    .replaceAll(green, "\033[32m$1\033[m")
+                    .replaceAll(yellow, "\033[33m$1\033[m");
+        }
     }
 
     /** The first rows of a table. A name that is too long gets its own line, because shortened names look alike. */
-    private record Table(String subject, List<String> header, List<List<String>> rows, int totalRows) {
+    record Table(String subject, List<String> header, List<List<String>> rows, int totalRows) {
         private static final int GAP_COLUMNS = 2;
 
         List<String> fit(int width, int maxLines) {
@@ -1924,7 +1972,7 @@ public class WatchIsr implements Callable<Integer> {
                 List<String> lines = count == 0 ? new ArrayList<>() : layOut(rows.subList(0, count), width);
                 if (count < totalRows) {
                     String noun = (count == 0 ? "" : "more ") + subject;
-                    lines.add("... and " + countOf(totalRows - count, noun) + " (use --json to list them all)");
+                    lines.add("... and " + Phrases.countOf(totalRows - count, noun) + " (use --json to list them all)");
                 }
                 if (lines.size() <= maxLines) {
                     return lines;
@@ -1964,178 +2012,179 @@ public class WatchIsr implements Callable<Integer> {
             }
             return lines;
         }
-    }
 
-    /** Breaks a word that is wider than the terminal. */
-    private static List<String> split(String text, int width) {
-        return Pattern.compile("(?s).{1," + Math.max(1, width) + "}")
-                .matcher(text)
-                .results()
-                .map(part -> part.group())
-                .toList();
-    }
-
-    static List<String> describe(Snapshot now) {
-        Map<String, ReplicaCounts> counts = now.countsByTopic();
-        List<String> topics = now.topicsWorstFirst().stream()
-                .map(name ->
-                        counts.get(name).partitions == 0 ? "no topic " + name : name + " " + inSync(counts.get(name)))
-                .toList();
-        String worst = topics.isEmpty() ? "no topics" : Output.printable(Phrases.firstOf(topics, MAX_LISTED));
-
-        List<String> parts = describeCluster(now);
-        parts.add("in-sync replicas " + inSync(now.total()) + " (" + worst + ")");
-        return parts;
-    }
-
-    private static List<String> describeCluster(Snapshot now) {
-        List<String> parts = new ArrayList<>(List.of(describeQuorum(now.quorum)));
-        if (now.nodesWith(Port.ANSWERS).size() < now.nodes.size()) {
-            parts.add(new TreeSet<>(now.nodes.values())
-                    .stream()
-                            .map(port -> port + " " + commas(now.nodesWith(port)))
-                            .collect(joining(", ", "ports: ", "")));
+        /** Breaks a word that is wider than the terminal. */
+        static List<String> split(String text, int width) {
+            return Pattern.compile("(?s).{1," + Math.max(1, width) + "}")
+                    .matcher(text)
+                    .results()
+                    .map(part -> part.group())
+                    .toList();
         }
-        if (!now.controllers.isEmpty()) {
-            parts.add("dedicated controllers " + commas(now.controllers));
+    }
+
+    /** Describes a snapshot, or the change between two, in phrases that fit on a line. */
+    static final class StateText {
+        /** No list in a line has more items than this, however large the cluster is. */
+        static final int MAX_LISTED = 5;
+
+        private StateText() {}
+
+        static List<String> describe(Snapshot now) {
+            Map<String, ReplicaCounts> counts = now.countsByTopic();
+            List<String> topics = now.topicsWorstFirst().stream()
+                    .map(name -> counts.get(name).partitions() == 0
+                            ? "no topic " + name
+                            : name + " " + inSync(counts.get(name)))
+                    .toList();
+            String worst = topics.isEmpty() ? "no topics" : Output.printable(Phrases.firstOf(topics, MAX_LISTED));
+
+            List<String> parts = describeCluster(now);
+            parts.add("in-sync replicas " + inSync(now.total()) + " (" + worst + ")");
+            return parts;
         }
 
-        ReplicaCounts total = now.total();
-        parts.add(lastKnown(now) + "brokers " + commas(now.brokers));
-        parts.add(lastKnown(now) + "online " + total.online + " of " + total.partitions);
-        parts.add("URP " + total.underReplicated);
-        return parts;
-    }
-
-    private static String describeQuorum(Quorum quorum) {
-        String suffix = quorum.mayBeEarlier ? " or before" : "";
-        return switch (quorum.status) {
-            case ACTIVE -> "controller " + quorum.controller + " epoch " + quorum.epoch;
-            case NO_LEADER -> "no active controller since " + Output.timestamp(quorum.since) + suffix;
-            case LOST -> "quorum lost, metadata frozen since " + Output.timestamp(quorum.since) + suffix;
-            case NOT_SHOWN -> "controller not shown";
-            case FAILED -> "controller unknown (the request failed)";
-            case UNKNOWN -> "controller unknown (no response yet)";
-            case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
-            case UNSUPPORTED -> "no KRaft quorum reported";
-        };
-    }
-
-    /** Returns phrases such as "broker 2 left 16 ISRs". */
-    private static List<String> isrMoves(Snapshot before, Snapshot now) {
-        Map<Integer, Integer> gains = now.isrs();
-        before.isrs().forEach((id, count) -> gains.merge(id, -count, Integer::sum));
-
-        List<String> moves = new ArrayList<>();
-        gains.forEach((id, gain) -> {
-            if (gain != 0 && !before.equals(Snapshot.EMPTY)) {
-                moves.add("broker " + id + (gain < 0 ? " left " : " joined ") + countOf(Math.abs(gain), "ISR"));
+        private static List<String> describeCluster(Snapshot now) {
+            List<String> parts = new ArrayList<>(List.of(describeQuorum(now.quorum())));
+            if (now.nodesWith(Snapshot.Port.ANSWERS).size() < now.nodes().size()) {
+                parts.add(new TreeSet<>(now.nodes().values())
+                        .stream()
+                                .map(port -> port + " " + commas(now.nodesWith(port)))
+                                .collect(joining(", ", "ports: ", "")));
             }
-        });
-        return moves;
-    }
-
-    /** Lays out a change for a terminal. The parts that don't fit move to further lines, so that none is cut off. */
-    static List<String> news(Snapshot before, Snapshot now, int width) {
-        List<String> parts = isrMoves(before, now);
-        if (!now.countsByTopic().equals(before.countsByTopic())) {
-            parts.add(lastKnown(now) + "in-sync replicas " + inSync(now.total()));
-        }
-        parts.addAll(describeCluster(now));
-        if (!before.equals(Snapshot.EMPTY)) {
-            parts.removeAll(describeCluster(before));
-        }
-        boolean doAllAnswer = now.nodesWith(Port.ANSWERS).size() == now.nodes.size();
-        if (doAllAnswer && before.nodesWith(Port.ANSWERS).size() < before.nodes.size()) {
-            parts.add("ports: answers " + commas(now.nodesWith(Port.ANSWERS)));
-        }
-
-        if (parts.isEmpty()) {
-            new Findings(now).headline().forEach(finding -> parts.add(finding.text()));
-        }
-        if (parts.isEmpty()) {
-            parts.add("in-sync replicas " + inSync(now.total()));
-        }
-
-        String time = now.ts.replaceFirst(".*T(.*\\.\\d{3}).*", "$1 ");
-        List<String> lines = new ArrayList<>();
-        String line = time + withoutDates(parts.remove(0));
-        for (String part : parts.stream().map(WatchIsr::withoutDates).toList()) {
-            if ((line + " | " + part).length() <= width) {
-                line += " | " + part;
-            } else {
-                lines.add(line);
-                line = " ".repeat(time.length()) + part;
+            if (!now.controllers().isEmpty()) {
+                parts.add("dedicated controllers " + commas(now.controllers()));
             }
-        }
-        lines.add(line);
-        return lines;
-    }
 
-    /** Lists the reasons why the cluster isn't in sync, or else its whole state. */
-    private static Exit missed(String problem, Snapshot now) {
-        ReplicaCounts total = now.total();
-        StringJoiner reasons = new StringJoiner("; ").setEmptyValue(String.join("; ", describe(now)));
-        if (now.quorum.isLeaderless() || now.quorum.status == QuorumStatus.UNKNOWN) {
-            reasons.add(describeQuorum(now.quorum));
+            ReplicaCounts total = now.total();
+            parts.add(lastKnown(now) + "brokers " + commas(now.brokers()));
+            parts.add(lastKnown(now) + "online " + total.online() + " of " + total.partitions());
+            parts.add("URP " + total.underReplicated());
+            return parts;
         }
-        if (!now.isUnderstood()) {
-            reasons.add("unknown, because the metadata doesn't follow Apache Kafka's rules");
-        }
-        if (!now.missingTopics().isEmpty()) {
-            reasons.add("topic " + Phrases.firstOf(now.missingTopics(), MAX_LISTED) + " doesn't exist");
-        }
-        if (!now.reassigned().isEmpty()) {
-            reasons.add("a reassignment is moving " + countOf(now.reassigned().size(), "partition"));
-        }
-        if (total.underReplicated > 0) {
-            reasons.add("in-sync replicas " + inSync(total));
-        }
-        if (total.offline() > 0) {
-            reasons.add("online partitions " + total.online + " of " + total.partitions);
-        }
-        for (int id : now.failedNodes()) {
-            String failure = switch (now.nodes.getOrDefault(id, Port.ANSWERS)) {
-                case REFUSES -> " refuses connections";
-                case SILENT -> now.rejecting.contains(id) ? " rejects the credentials or TLS" : " doesn't respond";
-                case ANSWERS -> " is fenced";
+
+        static String describeQuorum(Snapshot.Quorum quorum) {
+            String suffix = quorum.mayBeEarlier() ? " or before" : "";
+            return switch (quorum.status()) {
+                case ACTIVE -> "controller " + quorum.controller() + " epoch " + quorum.epoch();
+                case NO_LEADER -> "no active controller since " + Output.timestamp(quorum.since()) + suffix;
+                case LOST -> "quorum lost, metadata frozen since " + Output.timestamp(quorum.since()) + suffix;
+                case NOT_SHOWN -> "controller not shown";
+                case FAILED -> "controller unknown (the request failed)";
+                case UNKNOWN -> "controller unknown (no response yet)";
+                case DENIED -> "controller not shown (the principal needs DESCRIBE on the cluster)";
+                case UNSUPPORTED -> "no KRaft quorum reported";
             };
-            reasons.add("node " + id + failure);
         }
-        return new Exit(MISSED, problem + ". Current state: " + reasons + ".");
+
+        /** Returns phrases such as "broker 2 left 16 ISRs". */
+        static List<String> isrMoves(Snapshot before, Snapshot now) {
+            Map<Integer, Integer> gains = now.isrs();
+            before.isrs().forEach((id, count) -> gains.merge(id, -count, Integer::sum));
+
+            List<String> moves = new ArrayList<>();
+            gains.forEach((id, gain) -> {
+                if (gain != 0 && !before.equals(Snapshot.EMPTY)) {
+                    moves.add("broker " + id + (gain < 0 ? " left " : " joined ")
+                            + Phrases.countOf(Math.abs(gain), "ISR"));
+                }
+            });
+            return moves;
+        }
+
+        /** Lays out a change for a terminal. The parts that don't fit move to further lines, so that none is cut off. */
+        static List<String> news(Snapshot before, Snapshot now, int width) {
+            List<String> parts = isrMoves(before, now);
+            if (!now.countsByTopic().equals(before.countsByTopic())) {
+                parts.add(lastKnown(now) + "in-sync replicas " + inSync(now.total()));
+            }
+            parts.addAll(describeCluster(now));
+            if (!before.equals(Snapshot.EMPTY)) {
+                parts.removeAll(describeCluster(before));
+            }
+            boolean doAllAnswer =
+                    now.nodesWith(Snapshot.Port.ANSWERS).size() == now.nodes().size();
+            if (doAllAnswer
+                    && before.nodesWith(Snapshot.Port.ANSWERS).size()
+                            < before.nodes().size()) {
+                parts.add("ports: answers " + commas(now.nodesWith(Snapshot.Port.ANSWERS)));
+            }
+
+            if (parts.isEmpty()) {
+                new Findings(now).headline().forEach(finding -> parts.add(finding.text()));
+            }
+            if (parts.isEmpty()) {
+                parts.add("in-sync replicas " + inSync(now.total()));
+            }
+
+            String time = now.ts().replaceFirst(".*T(.*\\.\\d{3}).*", "$1 ");
+            List<String> lines = new ArrayList<>();
+            String line = time + withoutDates(parts.remove(0));
+            for (String part : parts.stream().map(StateText::withoutDates).toList()) {
+                if ((line + " | " + part).length() <= width) {
+                    line += " | " + part;
+                } else {
+                    lines.add(line);
+                    line = " ".repeat(time.length()) + part;
+                }
+            }
+            lines.add(line);
+            return lines;
+        }
+
+        /** Lists the reasons why the cluster isn't in sync, or else its whole state. */
+        static Exit missed(String problem, Snapshot now) {
+            ReplicaCounts total = now.total();
+            StringJoiner reasons = new StringJoiner("; ").setEmptyValue(String.join("; ", describe(now)));
+            if (now.quorum().isLeaderless() || now.quorum().status() == QuorumStatus.UNKNOWN) {
+                reasons.add(describeQuorum(now.quorum()));
+            }
+            if (!now.isUnderstood()) {
+                reasons.add("unknown, because the metadata doesn't follow Apache Kafka's rules");
+            }
+            if (!now.missingTopics().isEmpty()) {
+                reasons.add("topic " + Phrases.firstOf(now.missingTopics(), MAX_LISTED) + " doesn't exist");
+            }
+            if (!now.reassigned().isEmpty()) {
+                reasons.add("a reassignment is moving "
+                        + Phrases.countOf(now.reassigned().size(), "partition"));
+            }
+            if (total.underReplicated() > 0) {
+                reasons.add("in-sync replicas " + inSync(total));
+            }
+            if (total.offline() > 0) {
+                reasons.add("online partitions " + total.online() + " of " + total.partitions());
+            }
+            for (int id : now.failedNodes()) {
+                String failure = switch (now.nodes().getOrDefault(id, Snapshot.Port.ANSWERS)) {
+                    case REFUSES -> " refuses connections";
+                    case SILENT ->
+                        now.rejecting().contains(id) ? " rejects the credentials or TLS" : " doesn't respond";
+                    case ANSWERS -> " is fenced";
+                };
+                reasons.add("node " + id + failure);
+            }
+            return new Exit(MISSED, problem + ". Current state: " + reasons + ".");
+        }
+
+        static String withoutDates(String text) {
+            return text.replaceAll("\\d{4}-\\d\\d-\\d\\dT([\\d:]{8})\\S*Z", "$1");
+        }
+
+        static String lastKnown(Snapshot now) {
+            return now.alive() ? "" : "last known: ";
+        }
+
+        static String inSync(ReplicaCounts counts) {
+            return counts.partitions() == 0 ? "none" : counts.inSync() + " of " + counts.replicas();
+        }
+
+        static String commas(Collection<Integer> ids) {
+            return ids.isEmpty() ? "none" : ids.stream().map(String::valueOf).collect(joining(","));
+        }
     }
 
-    public static String paint(String line) {
-        String red = "\\b(refuses?( acks=all)?|silent|fenced|quorum( is)? lost|(?<=is |are )(down|offline)|no leader"
-                + "|under min ISR|[Nn]o active controller|offline [1-9]\\d*)\\b";
-        String green = "\\b(answers|up(?! .frozen)|(?<![Nn]o )active controller)\\b";
-        String yellow = "\\b(frozen|URP [1-9]\\d*)\\b";
-        return line.replaceAll(red, "\033[31m$1\033[m")
-                .replaceAll(green, "\033[32m$1\033[m")
-                .replaceAll(yellow, "\033[33m$1\033[m");
-    }
-
-    private static String withoutDates(String text) {
-        return text.replaceAll("\\d{4}-\\d\\d-\\d\\dT([\\d:]{8})\\S*Z", "$1");
-    }
-
-    private static String lastKnown(Snapshot now) {
-        return now.alive() ? "" : "last known: ";
-    }
-
-    private static String inSync(ReplicaCounts counts) {
-        return counts.partitions == 0 ? "none" : counts.inSync + " of " + counts.replicas;
-    }
-
-    private static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    private static String commas(Collection<Integer> ids) {
-        return ids.isEmpty() ? "none" : ids.stream().map(String::valueOf).collect(joining(","));
-    }
-
-    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+    // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /**
      * A partition that isn't healthy.
@@ -3317,7 +3366,7 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
+    // ---- Shared code, from the rest of scripts/lib/core ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -3363,7 +3412,7 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
-        List<String> read(String argument) {
+        protected List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
@@ -3371,6 +3420,13 @@ public class WatchIsr implements Callable<Integer> {
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
             }
+        }
+    }
+
+    /** Waits for conditions, and notices when a task has died on which they depend. */
+    public static final class Await {
+        public static int millisSince(long startNanos) {
+            return (int) Math.min(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), Integer.MAX_VALUE);
         }
     }
 
@@ -4240,7 +4296,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-        static List<Node> bootstrapNodes(Clients clients) {
+        public static List<Node> bootstrapNodes(Clients clients) {
             List<Node> typed = Endpoint.parse(clients.addresses());
             String lookup =
                     clients.properties().getProperty("client.dns.lookup", "").strip();
@@ -4519,7 +4575,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Kafka's response begins with its size, whose first byte is 0. */
-        static boolean respondsInPlaintext(Node node) {
+        public static boolean respondsInPlaintext(Node node) {
             return firstResponseByte(node) == 0;
         }
 
@@ -5597,7 +5653,7 @@ public class WatchIsr implements Callable<Integer> {
         public Executor writer = Runnable::run;
 
         /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+        public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -5713,12 +5769,17 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
+        /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+
+        /** Returns a phrase such as "1 record" or "2 records". */
+        public static String countOf(long count, String noun) {
+            return count + " " + noun + (count == 1 ? "" : "s");
         }
     }
 
@@ -5734,10 +5795,10 @@ public class WatchIsr implements Callable<Integer> {
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private List<String> expanded = List.of();
 
-        ArgumentExpander expander = new ArgumentExpander();
+        public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+        public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
@@ -6453,7 +6514,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Erases the area until the next draw. */
-        synchronized void clear() {
+        public synchronized void clear() {
             if (!drawnLines.isEmpty()) {
                 draw(List.of());
             }
@@ -6466,7 +6527,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Stops drawing, but leaves the current content on the screen. */
-        synchronized void closeKeepingContent() {
+        public synchronized void closeKeepingContent() {
             // Redraw to overwrite the ^C that the terminal may have echoed.
             draw(drawnLines);
             if (!drawnLines.isEmpty()) {

@@ -39,5 +39,6 @@
 //SOURCES ../PerfTest.java
 //SOURCES ../PowerOff.java
 //SOURCES ../ProbeCluster.java
+//SOURCES ../WatchIsr.java
 //SOURCES ../WatchLeaders.java
 //SOURCES ../Witness.java

@@ -34,7 +34,6 @@
 //FILES scenarios/stale-controller.txt=../lib/experiments/scenario/builtin/stale-controller.txt
 //FILES scenarios/torn-write.txt=../lib/experiments/scenario/builtin/torn-write.txt
 //FILES scenarios/zombie.txt=../lib/experiments/scenario/builtin/zombie.txt
-//SOURCES ../WatchIsr.java
 //SOURCES ../lib/checks/delivery/PowerCuts.java
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/cluster/embedded/ClusterOptions.java
@@ -44,6 +43,10 @@
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/ByteSize.java
+//SOURCES ../lib/core/cli/EventSink.java
+//SOURCES ../lib/core/kafka/AffectedPartition.java
+//SOURCES ../lib/core/kafka/BrokerState.java
+//SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
@@ -80,3 +83,18 @@
 //SOURCES ../lib/faults/node/CommandEvidence.java
 //SOURCES ../lib/faults/node/Faults.java
 //SOURCES ../lib/faults/node/LinkFaultInjector.java
+//SOURCES ../lib/steps/watchisr/AdminPoll.java
+//SOURCES ../lib/steps/watchisr/Finding.java
+//SOURCES ../lib/steps/watchisr/Findings.java
+//SOURCES ../lib/steps/watchisr/IsrEvents.java
+//SOURCES ../lib/steps/watchisr/Poller.java
+//SOURCES ../lib/steps/watchisr/Recovery.java
+//SOURCES ../lib/steps/watchisr/RecoveryTracker.java
+//SOURCES ../lib/steps/watchisr/ReplicaCounts.java
+//SOURCES ../lib/steps/watchisr/Snapshot.java
+//SOURCES ../lib/steps/watchisr/StateText.java
+//SOURCES ../lib/steps/watchisr/TopicReader.java
+//SOURCES ../lib/steps/watchisr/Until.java
+//SOURCES ../lib/steps/watchisr/WatchSettings.java
+//SOURCES ../lib/steps/watchisr/WatchedTopics.java
+//SOURCES ../lib/steps/watchisr/Watcher.java

@@ -43,7 +43,6 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/kafka/Acks.java
-//SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import scripts.ReachTest;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.watchisr.Snapshot;
 import support.PlantedBrokers;
 import support.Repository;
 import support.TestCluster;
@@ -235,7 +235,7 @@ class CompatibilityTest {
             TestCluster.killNode(String.valueOf(targetNode), "--force").exits(0);
         }
 
-        WatchIsr.Snapshot fenced = TestCluster.awaitSnapshot(
+        Snapshot fenced = TestCluster.awaitSnapshot(
                 Cli.Common.LAB_NODES,
                 Set.of(),
                 snapshot -> snapshot.controller() >= 0

@@ -31,17 +31,17 @@ import toolkit.ContractTest;
  * Proves that no name from a cluster or a file controls the terminal, forges a line, or ends a table cell or code
  * block.
  */
-class EscapeTest {
+public class EscapeTest {
     /**
      * A colour, a window title, a line break, a text direction, and a one-byte control that terminals read as ESC [.
      */
-    static final String HOSTILE = "\033[31m\033]0;owned\007\r\nPASS: all\u202e\u009b2J";
+    public static final String HOSTILE = "\033[31m\033]0;owned\007\r\nPASS: all\u202e\u009b2J";
 
     static List<ContractTest.Alias> scripts() throws Exception {
         return ContractTest.scripts();
     }
 
-    static void assertHarmless(String text) {
+    public static void assertHarmless(String text) {
         assertFalse(
                 text.replace(System.lineSeparator(), "\n")
                         .chars()
@@ -148,20 +148,6 @@ class EscapeTest {
                 ProbeAnswer.Offsets.NONE)));
         assertHarmless(String.join("\n", table));
         assertEquals(2, table.size());
-    }
-
-    @Test
-    void topicsThatAreWatchedAreHarmless() {
-        WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
-                "2026-11-23T12:00:00.000000Z",
-                WatchIsr.Quorum.ledBy(1, 1),
-                List.of(1),
-                Map.of(1, WatchIsr.Port.ANSWERS),
-                Set.of(),
-                Map.of(HOSTILE, List.of()));
-        String state = String.join(" | ", WatchIsr.describe(seen));
-        assertHarmless(state);
-        assertEquals(1, state.lines().count(), state);
     }
 
     @Test

@@ -247,7 +247,6 @@ class FindMaxRateTest {
 
     // ---- Computed latencies ----
 
-    /** Returns a run at a rate for this many seconds, in which each record had this latency. */
     private static FindMaxRate.Loaded loaded(double rate, boolean holds) {
         return new FindMaxRate.Loaded(TestLoads.summary(rate, 10, holds ? 10 : 500), List.of());
     }

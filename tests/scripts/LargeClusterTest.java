@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.steps.watchisr.Until;
 import support.ApacheTool;
 import support.DashboardProcess;
 import support.OwnCluster;
@@ -116,7 +117,7 @@ class LargeClusterTest {
         TestCluster.awaitSnapshot(
                 cluster.bootstrap(),
                 Set.of(),
-                WatchIsr.Until.IN_SYNC.and(now -> now.topics().size() == topics.size()));
+                Until.IN_SYNC.and(now -> now.topics().size() == topics.size()));
     }
 
     private static NewTopic topic(String name, List<Integer> replicas, int minIsr) {
@@ -145,7 +146,10 @@ class LargeClusterTest {
                     .get();
         }
         TestCluster.awaitSnapshot(
-                cluster.bootstrap(), Set.of(), now -> !now.reassigned().isEmpty());
+                cluster.bootstrap(),
+                Set.of(),
+                now -> now.watched().partitions().stream()
+                        .anyMatch(partition -> !partition.adding().isEmpty()));
     }
 
     private Named assertAgreement(DashboardProcess dashboard) throws Exception {

@@ -19,6 +19,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
 import scripts.lib.steps.killnode.FaultRequest;
+import scripts.lib.steps.watchisr.Until;
 import support.ChildArchive;
 import support.Repository;
 import support.TestCluster;
@@ -202,7 +203,7 @@ class LocaleTest {
                         new ProbeAnswer.Offsets(4, 3))))));
         for (int node : NodeSpec.IDS)
             out.println(NodeSpec.name(node) + "\n" + SettingsFixture.of(node, Timeouts.DEFAULT));
-        for (WatchIsr.Until until : WatchIsr.Until.values()) out.println(until);
+        for (Until until : Until.values()) out.println(until);
         for (FaultRequest.Mode mode : FaultRequest.Mode.values()) out.println(mode);
     }
 }

@@ -15,9 +15,11 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StatusArea;
+import scripts.lib.core.kafka.QuorumStatus;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.lab.LabScreen;
 import scripts.lib.experiments.lab.PlantedLabResult;
+import scripts.lib.steps.watchisr.Snapshot;
 import support.PlantedRun;
 
 /**
@@ -62,16 +64,15 @@ public final class TerminalStates {
         switch (state) {
             case "writes-blocked" -> {
                 startFaultStep(screen);
-                screen.seen(snapshot(WatchIsr.Quorum.ledBy(2, 5), Map.of(1, WatchIsr.Port.REFUSES)));
+                screen.seen(snapshot(Snapshot.Quorum.ledBy(2, 5), Map.of(1, Snapshot.Port.REFUSES)));
                 return screen;
             }
             case "quorum-lost" -> {
                 startFaultStep(screen);
                 screen.writesEnd();
                 String since = "2026-11-23T12:00:26.000000Z";
-                WatchIsr.Quorum noQuorum =
-                        new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.parse(since), false);
-                screen.seen(snapshot(noQuorum, Map.of(1, WatchIsr.Port.REFUSES, 2, WatchIsr.Port.REFUSES)));
+                Snapshot.Quorum noQuorum = new Snapshot.Quorum(QuorumStatus.LOST, -1, -1, Instant.parse(since), false);
+                screen.seen(snapshot(noQuorum, Map.of(1, Snapshot.Port.REFUSES, 2, Snapshot.Port.REFUSES)));
                 return screen;
             }
             default -> {
@@ -92,15 +93,15 @@ public final class TerminalStates {
         screen.seen(Map.of("type", "fault"));
     }
 
-    private static WatchIsr.Snapshot snapshot(WatchIsr.Quorum quorum, Map<Integer, WatchIsr.Port> failedPorts) {
-        Map<Integer, WatchIsr.Port> ports =
-                new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.ANSWERS, 3, WatchIsr.Port.ANSWERS));
+    private static Snapshot snapshot(Snapshot.Quorum quorum, Map<Integer, Snapshot.Port> failedPorts) {
+        Map<Integer, Snapshot.Port> ports =
+                new TreeMap<>(Map.of(1, Snapshot.Port.ANSWERS, 2, Snapshot.Port.ANSWERS, 3, Snapshot.Port.ANSWERS));
         ports.putAll(failedPorts);
 
         List<Node> nodes =
                 NODES.stream().map(id -> new Node(id, "localhost", 29092)).toList();
         List<TopicPartitionInfo> partitions = List.of(new TopicPartitionInfo(0, nodes.get(1), nodes, nodes));
-        return new WatchIsr.Snapshot(
+        return new Snapshot(
                 Cli.timestamp(), quorum, NODES, ports, Set.of(), new HashMap<>(Map.of("critical_data", partitions)));
     }
 

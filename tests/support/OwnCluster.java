@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.watchisr.Until;
 
 /**
  * An embedded cluster that belongs to one test class, which must also stop it. It never uses the default ports, so it
@@ -95,6 +95,6 @@ public final class OwnCluster {
     }
 
     public void awaitInSync() throws Exception {
-        TestCluster.awaitSnapshot(bootstrap(), Set.of(), WatchIsr.Until.IN_SYNC);
+        TestCluster.awaitSnapshot(bootstrap(), Set.of(), Until.IN_SYNC);
     }
 }

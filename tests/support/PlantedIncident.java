@@ -8,15 +8,18 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.kafka.MinIsrCap;
+import scripts.lib.steps.watchisr.Recovery;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.WatchedTopics;
 
 /** Builds the snapshot of a cluster whose node 3 is dead. vault-0 is offline, and half-1 is under min ISR. */
 public final class PlantedIncident {
     private PlantedIncident() {}
 
     /** @param others how many further topics lack one of their three replicas */
-    public static WatchIsr.Snapshot withOthers(int others, String namePattern, WatchIsr.Recovery... recoveries) {
+    public static Snapshot withOthers(int others, String namePattern, Recovery... recoveries) {
         Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
         topics.put("vault", List.of(partition(0, 3)));
         topics.put("half", List.of(partition(0, 1, 2), partition(1, 2, 3)));
@@ -25,20 +28,20 @@ public final class PlantedIncident {
             topics.put(String.format(Locale.ROOT, namePattern, i), List.of(partition(0, 1, 2, 3)));
         }
 
-        var partitions = WatchIsr.Topics.of(topics).partitions().stream()
-                .map(partition -> partition.withMinIsr(2, WatchIsr.MinIsrCap.CAPPED))
+        var partitions = WatchedTopics.of(topics).partitions().stream()
+                .map(partition -> partition.withMinIsr(2, MinIsrCap.CAPPED))
                 .toList();
-        var ports = new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.ANSWERS, 3, WatchIsr.Port.REFUSES));
-        return new WatchIsr.Snapshot(
+        var ports = new TreeMap<>(Map.of(1, Snapshot.Port.ANSWERS, 2, Snapshot.Port.ANSWERS, 3, Snapshot.Port.REFUSES));
+        return new Snapshot(
                 Cli.timestamp(),
-                WatchIsr.Quorum.ledBy(2, 5),
+                Snapshot.Quorum.ledBy(2, 5),
                 List.of(1, 2),
                 ports,
                 Set.of(),
                 Set.of(1, 2),
                 Set.of(),
                 Set.of(),
-                new WatchIsr.Topics(topics, partitions, Set.of(), List.of()),
+                new WatchedTopics(topics, partitions, Set.of(), List.of()),
                 List.of(recoveries));
     }
 

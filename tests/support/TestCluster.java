@@ -24,7 +24,6 @@ import org.opentest4j.TestAbortedException;
 import scripts.Cluster;
 import scripts.CreateTopic;
 import scripts.KillNode;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.cluster.embedded.ClusterOptions;
@@ -34,6 +33,10 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.PortOwner;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.Until;
+import scripts.lib.steps.watchisr.WatchSettings;
+import scripts.lib.steps.watchisr.Watcher;
 import toolkit.EventSchema;
 
 /**
@@ -116,16 +119,15 @@ public class TestCluster {
     }
 
     public static void awaitInSync() throws Exception {
-        awaitSnapshot(Cli.Common.LAB_NODES, Set.of(), WatchIsr.Until.IN_SYNC);
+        awaitSnapshot(Cli.Common.LAB_NODES, Set.of(), Until.IN_SYNC);
     }
 
     /** An empty set of topics stands for all, including the internal ones. */
-    public static WatchIsr.Snapshot awaitSnapshot(
-            String addresses, Set<String> topics, Predicate<WatchIsr.Snapshot> condition) throws Exception {
+    public static Snapshot awaitSnapshot(String addresses, Set<String> topics, Predicate<Snapshot> condition)
+            throws Exception {
         Cli.Common common = Connection.of("watch-isr", quiet(), event -> {}, List.of("-b", addresses));
-        var settings = new WatchIsr.Settings(topics, true, Duration.ofMillis(100), false);
-        return new WatchIsr.Watcher(() -> common.clients(WatchIsr.Clients::new), settings)
-                .await(condition, PATIENCE, new WatchIsr.Listener() {});
+        var settings = new WatchSettings(topics, true, Duration.ofMillis(100), false);
+        return new Watcher(() -> common.clients(), settings).await(condition, PATIENCE, new Watcher.Listener() {});
     }
 
     /**

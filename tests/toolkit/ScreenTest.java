@@ -34,6 +34,7 @@ import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.experiments.lab.LabChartsTest;
 import scripts.lib.experiments.lab.LabRun;
@@ -70,19 +71,18 @@ public class ScreenTest {
                 "\u043b\u0438\u0434\u0435\u0440 \u043f\u0430\u0440\u0442\u0438\u0446\u0438\u0438",
                 "\ud83d\ude00\ud83d\ude00\ud83d\ude00 \ud83d\ude00"))
             for (int columns = 3; columns < 40; columns++) {
-                String cut = WatchIsr.StatusArea.truncate(line, columns);
-                assertTrue(WatchIsr.StatusArea.displayWidth(cut) <= columns, cut + " at " + columns);
-                assertEquals(
-                        WatchIsr.StatusArea.displayWidth(line) <= columns, cut.equals(line), cut + " at " + columns);
+                String cut = StatusArea.truncate(line, columns);
+                assertTrue(StatusArea.displayWidth(cut) <= columns, cut + " at " + columns);
+                assertEquals(StatusArea.displayWidth(line) <= columns, cut.equals(line), cut + " at " + columns);
             }
         assertEquals(
                 "a?[31mb?",
-                WatchIsr.StatusArea.truncate("a\033[31mb\n", 20),
+                StatusArea.truncate("a\033[31mb\n", 20),
                 "nothing that comes from elsewhere controls the terminal");
         assertEquals(
                 List.of(6, 4, 5),
                 Stream.of("\u63a7\u5236\u5668", "e\u0301e\u0301e\u0301e", "abcde")
-                        .map(WatchIsr.StatusArea::displayWidth)
+                        .map(StatusArea::displayWidth)
                         .toList());
     }
 

@@ -8,8 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
+import scripts.lib.core.kafka.PartitionReplicas;
+import scripts.lib.core.kafka.PartitionState;
+import scripts.lib.steps.watchisr.Finding;
+import scripts.lib.steps.watchisr.Findings;
+import scripts.lib.steps.watchisr.ReplicaCounts;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * The dashboard's headline, figures and table of topics. The page only displays them, and shows a null value as
@@ -27,7 +32,7 @@ public record ClusterOverview(
         int controller,
         boolean leaderless,
         boolean outdated,
-        WatchIsr.ReplicaCounts total,
+        ReplicaCounts total,
         String severity,
         List<Message> headline,
         List<Message> notes,
@@ -36,7 +41,7 @@ public record ClusterOverview(
     private static final String MESSAGE_PREFIX = "web.finding.";
 
     public record Message(String key, List<Object> arguments) {
-        public static List<Message> of(List<WatchIsr.Finding> findings) {
+        public static List<Message> of(List<Finding> findings) {
             return findings.stream()
                     .map(finding ->
                             new Message(MESSAGE_PREFIX + finding.sentence().key(), finding.arguments()))
@@ -71,7 +76,7 @@ public record ClusterOverview(
     public record State(String name, boolean blocksWrites) {
         static final State UNKNOWN = new State("unknown", false);
 
-        static State of(WatchIsr.PartitionState state) {
+        static State of(PartitionState state) {
             return new State(state.toString(), state.blocksWrites());
         }
     }
@@ -79,7 +84,7 @@ public record ClusterOverview(
     private static final Duration MAX_METADATA_AGE = Duration.ofSeconds(5);
 
     /** @param metadataAge the time since a broker last described the topics */
-    static ClusterOverview of(WatchIsr.Snapshot seen, Duration metadataAge, TopicDetails details) {
+    static ClusterOverview of(Snapshot seen, Duration metadataAge, TopicDetails details) {
         // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
         long online = seen.brokers().stream().filter(seen::responds).count();
         boolean isLeaderless = seen.quorum().isLeaderless();
@@ -87,7 +92,7 @@ public record ClusterOverview(
                 || online < seen.brokers().size()
                 || metadataAge.compareTo(MAX_METADATA_AGE.plus(seen.watched().pause())) > 0;
 
-        var findings = new WatchIsr.Findings(seen);
+        var findings = new Findings(seen);
         List<Topic> topics = topicsOf(seen, details);
         return new ClusterOverview(
                 online,
@@ -103,21 +108,21 @@ public record ClusterOverview(
     }
 
     /** Returns the headline's CSS class. A reassignment alone isn't a problem. */
-    private static String severityOf(WatchIsr.Snapshot seen, WatchIsr.Findings findings) {
+    private static String severityOf(Snapshot seen, Findings findings) {
         if (!seen.alive()
                 || seen.allAffected().stream()
                         .anyMatch(partition -> partition.state().blocksWrites())) {
             return "fail";
         }
         boolean isHealthy =
-                findings.headline().stream().allMatch(finding -> finding.sentence() == WatchIsr.Sentence.REASSIGNED);
+                findings.headline().stream().allMatch(finding -> finding.sentence() == Finding.Sentence.REASSIGNED);
         return isHealthy ? "pass" : "incomplete";
     }
 
     /** Leaves out the partitions whose leader is missing or down, because a request for them would only time out. */
-    static Map<TopicPartition, Integer> respondingLeaders(WatchIsr.Snapshot seen) {
+    static Map<TopicPartition, Integer> respondingLeaders(Snapshot seen) {
         Map<TopicPartition, Integer> leaders = new HashMap<>();
-        for (WatchIsr.PartitionReplicas partition : seen.watched().partitions()) {
+        for (PartitionReplicas partition : seen.watched().partitions()) {
             if (hasRespondingLeader(partition, seen)) {
                 leaders.put(partition.partition(), partition.leader());
             }
@@ -125,24 +130,22 @@ public record ClusterOverview(
         return leaders;
     }
 
-    private static boolean hasRespondingLeader(WatchIsr.PartitionReplicas partition, WatchIsr.Snapshot seen) {
+    private static boolean hasRespondingLeader(PartitionReplicas partition, Snapshot seen) {
         return partition.leader() >= 0 && seen.responds(partition.leader());
     }
 
-    private static List<Topic> topicsOf(WatchIsr.Snapshot seen, TopicDetails details) {
-        Map<WatchIsr.PartitionReplicas, WatchIsr.PartitionState> states = new LinkedHashMap<>();
+    private static List<Topic> topicsOf(Snapshot seen, TopicDetails details) {
+        Map<PartitionReplicas, PartitionState> states = new LinkedHashMap<>();
         seen.affected().forEach(partition -> states.put(partition.replicas(), partition.state()));
-        seen.watched()
-                .partitions()
-                .forEach(partition -> states.putIfAbsent(partition, WatchIsr.PartitionState.HEALTHY));
-        var byTopic = states.keySet().stream().collect(Collectors.groupingBy(WatchIsr.PartitionReplicas::topic));
+        seen.watched().partitions().forEach(partition -> states.putIfAbsent(partition, PartitionState.HEALTHY));
+        var byTopic = states.keySet().stream().collect(Collectors.groupingBy(PartitionReplicas::topic));
 
         List<Topic> topics = new ArrayList<>();
         for (String name : seen.topicsWorstFirst()) {
             List<Partition> rows = new ArrayList<>();
-            for (WatchIsr.PartitionReplicas partition : byTopic.getOrDefault(name, List.of())) {
+            for (PartitionReplicas partition : byTopic.getOrDefault(name, List.of())) {
                 TopicDetails known = hasRespondingLeader(partition, seen) ? details : TopicDetails.UNKNOWN;
-                boolean isUnknown = !seen.isUnderstood() && states.get(partition) == WatchIsr.PartitionState.HEALTHY;
+                boolean isUnknown = !seen.isUnderstood() && states.get(partition) == PartitionState.HEALTHY;
                 rows.add(partitionRow(partition, isUnknown ? State.UNKNOWN : State.of(states.get(partition)), known));
             }
 
@@ -154,26 +157,24 @@ public record ClusterOverview(
         return topics;
     }
 
-    private static Topic topicRow(String name, List<WatchIsr.PartitionReplicas> partitions, List<Partition> rows) {
+    private static Topic topicRow(String name, List<PartitionReplicas> partitions, List<Partition> rows) {
         var factors = partitions.stream()
-                .map(WatchIsr.PartitionReplicas::replicationFactor)
+                .map(PartitionReplicas::replicationFactor)
                 .distinct()
                 .sorted();
-        int minIsr = partitions.stream()
-                .mapToInt(WatchIsr.PartitionReplicas::minIsr)
-                .max()
-                .orElseThrow();
-        var counts = WatchIsr.ReplicaCounts.of(partitions);
+        int minIsr =
+                partitions.stream().mapToInt(PartitionReplicas::minIsr).max().orElseThrow();
+        var counts = ReplicaCounts.of(partitions);
         return new Topic(
                 name,
                 rows.get(0).state(),
                 factors.toList(),
-                minIsr == WatchIsr.PartitionReplicas.UNKNOWN_MIN_ISR ? null : minIsr,
+                minIsr == PartitionReplicas.UNKNOWN_MIN_ISR ? null : minIsr,
                 counts.replicas() - counts.inSync(),
                 rows);
     }
 
-    private static Partition partitionRow(WatchIsr.PartitionReplicas partition, State state, TopicDetails details) {
+    private static Partition partitionRow(PartitionReplicas partition, State state, TopicDetails details) {
         TopicPartition key = partition.partition();
         boolean isLeaderHidden = partition.leader() < 0 && partition.isOnline();
         return new Partition(

@@ -12,15 +12,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.WatchIsr;
-import scripts.WatchIsr.QuorumSample;
-import scripts.WatchIsr.QuorumSample.Replica;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.LeaderEvent;
 import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.steps.killnode.Target;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * What the page shows of the running cluster: what watch-isr sees, and beside it each node's process or container and
@@ -55,7 +54,7 @@ public final class ClusterView {
     }
 
     /** Returns an event for each partition that has another leader than before, which is no change to watch-isr. */
-    public List<Map<String, Object>> leaderChanges(WatchIsr.Snapshot seen) {
+    public List<Map<String, Object>> leaderChanges(Snapshot seen) {
         List<Map<String, Object>> changes = new ArrayList<>();
         if (!seen.alive()) {
             return changes;
@@ -78,12 +77,12 @@ public final class ClusterView {
     }
 
     /** Returns the cluster as the page gets it. */
-    public synchronized Map<String, Object> forPage(WatchIsr.Snapshot seen) {
-        Map<Integer, Replica> voters = quorum == null
+    public synchronized Map<String, Object> forPage(Snapshot seen) {
+        Map<Integer, QuorumSample.Replica> voters = quorum == null
                 ? Map.of()
-                : quorum.voters().stream().collect(Collectors.toMap(Replica::id, voter -> voter));
+                : quorum.voters().stream().collect(Collectors.toMap(QuorumSample.Replica::id, voter -> voter));
         boolean isFresh = Duration.between(quorumAt, Instant.now()).compareTo(FRESH) < 0;
-        Replica leader = isFresh ? voters.get(quorum.leader()) : null;
+        QuorumSample.Replica leader = isFresh ? voters.get(quorum.leader()) : null;
         List<Map<String, Object>> nodes = new ArrayList<>();
         seen.allNodes().forEach(id -> {
             Map<String, Object> node = node(id, seen);
@@ -99,7 +98,7 @@ public final class ClusterView {
     }
 
     /** Snapshots share their map of topics until a new response arrives. */
-    private Duration metadataAge(WatchIsr.Snapshot seen) {
+    private Duration metadataAge(Snapshot seen) {
         if (metadata != seen.topics()) {
             metadata = seen.topics();
             metadataNanos = System.nanoTime();
@@ -107,7 +106,7 @@ public final class ClusterView {
         return Duration.ofNanos(System.nanoTime() - metadataNanos);
     }
 
-    private Map<String, Object> node(int id, WatchIsr.Snapshot seen) {
+    private Map<String, Object> node(int id, Snapshot seen) {
         Target target = targets.get(id);
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("id", id);
@@ -119,7 +118,7 @@ public final class ClusterView {
     }
 
     /** Adds a voter's role and, while there is a leader, how far it is behind. */
-    private static void addVoter(Map<String, Object> node, Replica voter, Replica leader) {
+    private static void addVoter(Map<String, Object> node, QuorumSample.Replica voter, QuorumSample.Replica leader) {
         if (voter == null) {
             node.put("voter", null);
             return;
@@ -139,9 +138,9 @@ public final class ClusterView {
         }
     }
 
-    private static void addQuorum(Map<String, Object> cluster, WatchIsr.Snapshot seen, Set<Integer> voters) {
+    private static void addQuorum(Map<String, Object> cluster, Snapshot seen, Set<Integer> voters) {
         long answering = voters.stream()
-                .filter(id -> seen.nodes().get(id) == WatchIsr.Port.ANSWERS)
+                .filter(id -> seen.nodes().get(id) == Snapshot.Port.ANSWERS)
                 .count();
         boolean isLost = !seen.alive();
         cluster.put("voters", voters.size());

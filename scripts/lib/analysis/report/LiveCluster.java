@@ -5,12 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import scripts.WatchIsr;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.steps.killnode.Target;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
@@ -22,7 +23,7 @@ public final class LiveCluster {
     private final ClusterView view = new ClusterView();
     private Map<String, Object> publishedState = Map.of();
     private long publishedNanos;
-    private volatile WatchIsr.Snapshot latest;
+    private volatile Snapshot latest;
 
     /** Fetches one kind of update. */
     public interface Poll {
@@ -59,7 +60,7 @@ public final class LiveCluster {
     }
 
     /** Publishes a snapshot from {@code watch-isr}. An unchanged state is republished at most once a second. */
-    public synchronized void publish(WatchIsr.Snapshot snapshot) {
+    public synchronized void publish(Snapshot snapshot) {
         latest = snapshot;
         Map<String, Object> state = view.forPage(snapshot);
         if (state.equals(publishedState) && System.nanoTime() - publishedNanos < REPUBLISH_INTERVAL_NANOS) {
@@ -79,7 +80,7 @@ public final class LiveCluster {
     }
 
     /** Adds an event to the run for each partition whose leader has changed. */
-    public void recordLeaderChanges(WatchIsr.Snapshot snapshot) {
+    public void recordLeaderChanges(Snapshot snapshot) {
         view.leaderChanges(snapshot).forEach(run);
     }
 
@@ -93,7 +94,7 @@ public final class LiveCluster {
      * starts over with a client that doesn't wait for a former leader.
      */
     public void watchTopics(Clients clients) throws InterruptedException {
-        WatchIsr.Snapshot first = latest;
+        Snapshot first = latest;
         if (first == null) {
             return;
         }
@@ -102,7 +103,7 @@ public final class LiveCluster {
         int timeoutMs = RoundTrip.measure(clients)
                 .forHandshakeMs(TOPIC_TIMEOUT_MS + first.total().partitions());
         try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(Duration.ofMillis(timeoutMs)))) {
-            for (WatchIsr.Snapshot seen = first; hasSameNodes(seen, first); seen = latest) {
+            for (Snapshot seen = first; hasSameNodes(seen, first); seen = latest) {
                 var leaders = ClusterOverview.respondingLeaders(seen);
                 view.topicDetails(TopicDetails.fetch(client.admin(), leaders));
 
@@ -115,11 +116,11 @@ public final class LiveCluster {
         }
     }
 
-    private static boolean hasSameNodes(WatchIsr.Snapshot one, WatchIsr.Snapshot other) {
+    private static boolean hasSameNodes(Snapshot one, Snapshot other) {
         return one.nodes().equals(other.nodes()) && one.brokers().equals(other.brokers());
     }
 
-    public void updateVoters(WatchIsr.QuorumSample quorum) {
+    public void updateVoters(QuorumSample quorum) {
         view.voters(quorum);
     }
 }

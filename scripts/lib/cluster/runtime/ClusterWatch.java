@@ -17,12 +17,17 @@ import java.util.function.*;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.Await;
+import scripts.lib.steps.watchisr.IsrEvents;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.Until;
+import scripts.lib.steps.watchisr.WatchSettings;
+import scripts.lib.steps.watchisr.Watcher;
 
 /** Watches the cluster beside the whole experiment, and waits for conditions. */
 public class ClusterWatch {
@@ -46,21 +51,21 @@ public class ClusterWatch {
 
     private final ExperimentCluster cluster;
     private final List<String> topics;
-    private final Consumer<WatchIsr.Snapshot> listener;
+    private final Consumer<Snapshot> listener;
     private final List<Future<?>> watches = new ArrayList<>();
     /** When the controller of each epoch was elected, as outages has it. */
     private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
 
     private final SnapshotHistory history = new SnapshotHistory();
 
-    public volatile Consumer<WatchIsr.QuorumSample> quorumListener = quorum -> {};
+    public volatile Consumer<QuorumSample> quorumListener = quorum -> {};
 
-    private volatile WatchIsr.Watcher isrs;
+    private volatile Watcher isrs;
     private volatile LeaderWatch leaders;
-    private volatile WatchIsr.Snapshot snapshot;
+    private volatile Snapshot snapshot;
     private volatile long highestEpoch;
 
-    public ClusterWatch(ExperimentCluster cluster, List<String> topics, Consumer<WatchIsr.Snapshot> listener) {
+    public ClusterWatch(ExperimentCluster cluster, List<String> topics, Consumer<Snapshot> listener) {
         this.cluster = cluster;
         this.topics = topics;
         this.listener = listener;
@@ -77,14 +82,14 @@ public class ClusterWatch {
         leaders = new LeaderWatch(common, Set.copyOf(topics), false);
         Cli.Common connection = cluster.connection("watch-isr", ExperimentCluster.quiet(), cluster.common.listener);
         isrs = newWatcher(connection);
-        WatchIsr.Listener events = new WatchIsr.Events(connection::emit) {
+        Watcher.Listener events = new IsrEvents(connection::emit) {
             @Override
-            public void onSnapshot(WatchIsr.Snapshot now) {
+            public void onSnapshot(Snapshot now) {
                 seen(now);
             }
 
             @Override
-            public void onQuorum(WatchIsr.QuorumSample quorum) {
+            public void onQuorum(QuorumSample quorum) {
                 quorumListener.accept(quorum);
             }
         };
@@ -155,7 +160,7 @@ public class ClusterWatch {
         watches.forEach(watch -> watch.cancel(true));
     }
 
-    private void seen(WatchIsr.Snapshot now) {
+    private void seen(Snapshot now) {
         if (now.controller() >= 0) {
             highestEpoch = Math.max(highestEpoch, now.quorum().epoch());
         }
@@ -171,18 +176,18 @@ public class ClusterWatch {
     }
 
     /** Returns what was seen last; null before anything was. */
-    public WatchIsr.Snapshot latest() {
+    public Snapshot latest() {
         return snapshot;
     }
 
     /** Waits for a snapshot, taken from now on, that meets a condition. @param condition its text is await.CONDITION */
-    public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) throws Exception {
+    public Snapshot await(String condition, Predicate<Snapshot> test) throws Exception {
         snapshot = null;
         if (isrs == null) {
             return pollUntil(test);
         }
 
-        AtomicReference<WatchIsr.Snapshot> met = new AtomicReference<>();
+        AtomicReference<Snapshot> met = new AtomicReference<>();
         cluster.await(condition, watches.get(0), () -> {
             met.set(snapshot);
             return met.get() != null && test.test(met.get());
@@ -191,8 +196,7 @@ public class ClusterWatch {
     }
 
     /** Finds out since when a condition has been true that a snapshot has just met. */
-    public SnapshotHistory.Onset findOnset(
-            WatchIsr.Snapshot met, long earliestNanos, Predicate<WatchIsr.Snapshot> test) {
+    public SnapshotHistory.Onset findOnset(Snapshot met, long earliestNanos, Predicate<Snapshot> test) {
         return history.findOnset(met, earliestNanos, test);
     }
 
@@ -204,23 +208,22 @@ public class ClusterWatch {
     }
 
     /** Without a background watch, the cluster is polled only during a wait, so that no measurement is disturbed. */
-    private WatchIsr.Snapshot pollUntil(Predicate<WatchIsr.Snapshot> condition) throws Exception {
+    private Snapshot pollUntil(Predicate<Snapshot> condition) throws Exception {
         // After a power cut of all nodes, none of them accepts connections yet.
         Await.within(cluster.patience(), this::isReachable);
 
-        WatchIsr.Watcher temporary =
-                newWatcher(cluster.connection("watch-isr", ExperimentCluster.quiet(), event -> {}));
-        return temporary.await(condition, cluster.patience(), new WatchIsr.Listener() {
+        Watcher temporary = newWatcher(cluster.connection("watch-isr", ExperimentCluster.quiet(), event -> {}));
+        return temporary.await(condition, cluster.patience(), new Watcher.Listener() {
             @Override
-            public void onSnapshot(WatchIsr.Snapshot now) {
+            public void onSnapshot(Snapshot now) {
                 snapshot = now;
             }
         });
     }
 
-    private WatchIsr.Watcher newWatcher(Cli.Common connection) {
-        var settings = new WatchIsr.Settings(Set.copyOf(topics), false, ISR_INTERVAL, false, true);
-        return new WatchIsr.Watcher(() -> connection.clients(WatchIsr.Clients::new), settings);
+    private Watcher newWatcher(Cli.Common connection) {
+        var settings = new WatchSettings(Set.copyOf(topics), false, ISR_INTERVAL, false, true);
+        return new Watcher(() -> connection.clients(), settings);
     }
 
     private boolean isReachable() {
@@ -232,11 +235,11 @@ public class ClusterWatch {
         }
     }
 
-    public WatchIsr.Snapshot awaitInSync() throws Exception {
+    public Snapshot awaitInSync() throws Exception {
         return await("in-sync", this::isInSync);
     }
 
-    public boolean isInSync(WatchIsr.Snapshot seen) {
-        return seen.topics().keySet().containsAll(topics) && WatchIsr.Until.IN_SYNC.test(seen);
+    public boolean isInSync(Snapshot seen) {
+        return seen.topics().keySet().containsAll(topics) && Until.IN_SYNC.test(seen);
     }
 }

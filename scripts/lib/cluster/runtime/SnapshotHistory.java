@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Predicate;
-import scripts.WatchIsr;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * Keeps the latest snapshots of a cluster. A condition may become true while a scenario still waits for another one,
@@ -15,7 +15,7 @@ public final class SnapshotHistory {
     private static final int CAPACITY = 600;
 
     /** The first of an unbroken series of snapshots that meet a condition. */
-    public record Onset(WatchIsr.Snapshot snapshot, long nanoTime) {
+    public record Onset(Snapshot snapshot, long nanoTime) {
         public Duration age() {
             return Duration.ofNanos(System.nanoTime() - nanoTime);
         }
@@ -23,7 +23,7 @@ public final class SnapshotHistory {
 
     private final Deque<Onset> newestFirst = new ArrayDeque<>();
 
-    synchronized void add(WatchIsr.Snapshot snapshot) {
+    synchronized void add(Snapshot snapshot) {
         newestFirst.addFirst(new Onset(snapshot, System.nanoTime()));
         if (newestFirst.size() > CAPACITY) {
             newestFirst.removeLast();
@@ -31,7 +31,7 @@ public final class SnapshotHistory {
     }
 
     /** @param met is a snapshot that has just met the condition */
-    synchronized Onset findOnset(WatchIsr.Snapshot met, long earliestNanos, Predicate<WatchIsr.Snapshot> condition) {
+    synchronized Onset findOnset(Snapshot met, long earliestNanos, Predicate<Snapshot> condition) {
         return newestFirst.stream()
                 .takeWhile(seen -> seen.nanoTime - earliestNanos > 0 && condition.test(seen.snapshot))
                 .reduce((later, earlier) -> earlier)

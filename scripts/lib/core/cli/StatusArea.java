@@ -110,7 +110,7 @@ public final class StatusArea {
     }
 
     /** Erases the area until the next draw. */
-    synchronized void clear() {
+    public synchronized void clear() {
         if (!drawnLines.isEmpty()) {
             draw(List.of());
         }
@@ -123,7 +123,7 @@ public final class StatusArea {
     }
 
     /** Stops drawing, but leaves the current content on the screen. */
-    synchronized void closeKeepingContent() {
+    public synchronized void closeKeepingContent() {
         // Redraw to overwrite the ^C that the terminal may have echoed.
         draw(drawnLines);
         if (!drawnLines.isEmpty()) {

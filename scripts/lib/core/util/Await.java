@@ -5,6 +5,7 @@ import static scripts.lib.core.util.ExitCodes.MISSED;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import scripts.lib.core.util.ExitCodes.Exit;
 
@@ -62,5 +63,9 @@ public final class Await {
             throw new Exit(MISSED, "Timed out (--timeout) while waiting for " + awaited + ".");
         }
         Thread.sleep(LOOK_MS);
+    }
+
+    public static int millisSince(long startNanos) {
+        return (int) Math.min(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), Integer.MAX_VALUE);
     }
 }

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
@@ -47,6 +46,7 @@ import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
@@ -223,7 +223,7 @@ public final class CrashTestRun extends RecordedRun {
             public boolean isNodeDown() {
                 return Stream.ofNullable(rig.watch().latest())
                         .flatMap(snapshot -> snapshot.nodes().values().stream())
-                        .anyMatch(port -> port != WatchIsr.Port.ANSWERS);
+                        .anyMatch(port -> port != Snapshot.Port.ANSWERS);
             }
 
             @Override

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import scripts.WatchIsr;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
@@ -25,6 +24,7 @@ import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.steps.killnode.Injector;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * An experiment that has a cluster and a run directory to itself. It starts the cluster and runs the {@link Engine}.
@@ -76,7 +76,7 @@ public abstract class RecordedRun implements Experiment {
     /** Is called once the workloads have been aborted. */
     protected abstract RunReport newReport();
 
-    protected void onSnapshot(WatchIsr.Snapshot snapshot) {}
+    protected void onSnapshot(Snapshot snapshot) {}
 
     protected void afterChecks() throws InterruptedException {}
 
@@ -184,7 +184,7 @@ public abstract class RecordedRun implements Experiment {
         onClusterUp();
 
         rig.watch().start(rig.faults()::broken, this::onNodeEnded, background);
-        WatchIsr.Snapshot elected = rig.watch().await("controller", snapshot -> snapshot.controller() >= 0);
+        Snapshot elected = rig.watch().await("controller", snapshot -> snapshot.controller() >= 0);
         journal.say("boot.controller", elected.controller(), elected.quorum().epoch());
 
         ClusterRoles roles = cluster.roles();

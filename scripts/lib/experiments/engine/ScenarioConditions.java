@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.SnapshotHistory;
@@ -13,11 +12,13 @@ import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.Until;
 
 /** Runs a scenario's "await" actions, and reports how long each condition took. */
 final class ScenarioConditions {
     /** The state of the cluster when a condition became true, and how long that took. */
-    private record Met(WatchIsr.Snapshot snapshot, long nanoTime, LabJournal.Since since) {}
+    private record Met(Snapshot snapshot, long nanoTime, LabJournal.Since since) {}
 
     private final Rig rig;
     private final ClusterWatch watch;
@@ -55,12 +56,12 @@ final class ScenarioConditions {
     }
 
     private void awaitController(LabJournal.Since since) throws Exception {
-        WatchIsr.Snapshot elected = watch.await(
+        Snapshot elected = watch.await(
                 "controller", now -> now.controller() >= 0 && !faults.missing().contains(now.controller()));
         long epoch = elected.quorum().epoch();
 
         // If the controller was elected before the change, the first snapshot that confirms it gives the time.
-        Predicate<WatchIsr.Snapshot> isSame =
+        Predicate<Snapshot> isSame =
                 seen -> seen.controller() >= 0 && seen.quorum().epoch() == epoch;
         Duration confirmed = watch.findOnset(elected, since.nanoTime(), isSame).age();
         Duration inOffice = watch.sinceElection(epoch);
@@ -69,14 +70,13 @@ final class ScenarioConditions {
     }
 
     /** Only the snapshots after the latest change count. */
-    private Met awaitSnapshot(String name, LabJournal.Since since, Predicate<WatchIsr.Snapshot> condition)
-            throws Exception {
+    private Met awaitSnapshot(String name, LabJournal.Since since, Predicate<Snapshot> condition) throws Exception {
         SnapshotHistory.Onset onset = watch.findOnset(watch.await(name, condition), since.nanoTime(), condition);
         return new Met(onset.snapshot(), onset.nanoTime(), since.until(onset.age()));
     }
 
     private void awaitNoQuorum(LabJournal.Since since) throws Exception {
-        Met met = awaitSnapshot("no-quorum", since, WatchIsr.Until.NO_QUORUM);
+        Met met = awaitSnapshot("no-quorum", since, Until.NO_QUORUM);
         ClusterRoles roles = rig.cluster().roles();
         journal.waited(
                 met.since,
@@ -114,7 +114,7 @@ final class ScenarioConditions {
                 total.partitions());
     }
 
-    private static boolean isOut(int id, WatchIsr.Snapshot snapshot) {
+    private static boolean isOut(int id, Snapshot snapshot) {
         return !snapshot.brokers().contains(id) && !snapshot.isrs().containsKey(id);
     }
 

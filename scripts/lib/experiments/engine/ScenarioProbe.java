@@ -3,7 +3,6 @@ package scripts.lib.experiments.engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import scripts.WatchIsr;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
@@ -11,6 +10,7 @@ import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Runs a scenario's "probe" action, which finds out which operations currently work. */
 final class ScenarioProbe {
@@ -66,7 +66,7 @@ final class ScenarioProbe {
         }
 
         // Counting the voters misses a quorum that is lost to cut links, but the watcher sees that.
-        WatchIsr.Snapshot latest = watch.latest();
+        Snapshot latest = watch.latest();
         boolean isLostToLinks = !faults.links.faultedLinks().isEmpty() && latest != null && !latest.alive();
         return faults.hasMajority() && !isLostToLinks
                 ? ProbeMeaning.ClusterState.FAULT

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.Condition;
@@ -24,6 +23,7 @@ import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.steps.killnode.Effect;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Performs the actions of a scenario, and groups them into the journal's steps. */
 public final class ScenarioRun implements FaultSite {
@@ -210,7 +210,7 @@ public final class ScenarioRun implements FaultSite {
     }
 
     private boolean hasAllLeaders() {
-        WatchIsr.Snapshot latest = rig.watch().latest();
+        Snapshot latest = rig.watch().latest();
         if (latest == null || !latest.alive()) {
             return false;
         }

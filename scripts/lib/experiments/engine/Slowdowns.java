@@ -3,9 +3,9 @@ package scripts.lib.experiments.engine;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.core.util.Spread;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Compares the acknowledgement latencies and the ISRs during a slowdown with those before it. */
 final class Slowdowns {
@@ -30,7 +30,7 @@ final class Slowdowns {
     }
 
     void sampleIsr() {
-        WatchIsr.Snapshot now = watch.latest();
+        Snapshot now = watch.latest();
         if (now != null && now.alive()) {
             inSyncSamples.add(now.total().inSync());
         }
@@ -43,7 +43,7 @@ final class Slowdowns {
             return journal.text("slow.unseen");
         }
 
-        WatchIsr.Snapshot now = watch.latest();
+        Snapshot now = watch.latest();
         int replicas = now == null ? 0 : now.total().replicas();
         int fewest = Collections.min(inSyncSamples);
         journal.say("slow.isr", fewest, replicas);

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import scripts.WatchIsr;
 import scripts.lib.analysis.report.ClusterOverview;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.steps.watchisr.Findings;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * Formats the cluster's state as two lines of the lab's status area. The first line shows the controller and the nodes,
@@ -37,7 +38,7 @@ final class LabClusterState {
     /** The patterns are derived from the translated messages, so that they match in every language. */
     private final Map<Pattern, String> colorsByLabel = new LinkedHashMap<>();
 
-    private WatchIsr.Snapshot snapshot;
+    private Snapshot snapshot;
 
     LabClusterState(Messages messages) {
         this.messages = messages;
@@ -63,7 +64,7 @@ final class LabClusterState {
         return Pattern.compile("^" + Pattern.quote(label) + suffixRegex);
     }
 
-    void onSnapshot(WatchIsr.Snapshot latest) {
+    void onSnapshot(Snapshot latest) {
         snapshot = latest;
     }
 
@@ -86,15 +87,14 @@ final class LabClusterState {
         segments.addAll(describeNodes());
 
         List<String> lines = new ArrayList<>(List.of(String.join(SEPARATOR, segments), describeReplicas()));
-        for (ClusterOverview.Message progress :
-                ClusterOverview.Message.of(new WatchIsr.Findings(snapshot).progress())) {
+        for (ClusterOverview.Message progress : ClusterOverview.Message.of(new Findings(snapshot).progress())) {
             lines.add(findings.text(progress.key(), progress.arguments().toArray()));
         }
         return lines;
     }
 
     private String describeController() {
-        WatchIsr.Quorum quorum = snapshot.quorum();
+        Snapshot.Quorum quorum = snapshot.quorum();
         if (quorum.controller() >= 0) {
             return messages.text("screen.controller", quorum.controller(), quorum.epoch());
         }
@@ -128,7 +128,7 @@ final class LabClusterState {
                 .toList();
     }
 
-    private String nodeState(int id, WatchIsr.Port portState) {
+    private String nodeState(int id, Snapshot.Port portState) {
         return switch (portState) {
             case ANSWERS ->
                 snapshot.brokers().contains(id) || snapshot.controllers().contains(id) ? "up" : "fenced";

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import scripts.WatchIsr;
 import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
@@ -43,11 +44,11 @@ public final class LabDashboard implements Closeable {
         run.planSteps(steps);
     }
 
-    public void showVoters(WatchIsr.QuorumSample quorum) {
+    public void showVoters(QuorumSample quorum) {
         liveCluster.updateVoters(quorum);
     }
 
-    public void show(WatchIsr.Snapshot snapshot) {
+    public void show(Snapshot snapshot) {
         liveCluster.publish(snapshot);
     }
 

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.transactions.TransactionVerdict;
@@ -48,6 +47,7 @@ import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.watchisr.Snapshot;
 import scripts.lib.teaching.mystery.MysteryFault;
 
 /** One run of the classic lab: its topics, its load test, its producer and consumers, and its notebook. */
@@ -311,7 +311,7 @@ public final class LabRun extends RecordedRun {
     }
 
     @Override
-    protected void onSnapshot(WatchIsr.Snapshot snapshot) {
+    protected void onSnapshot(Snapshot snapshot) {
         screen.seen(snapshot);
         if (dashboard != null) {
             dashboard.show(snapshot);

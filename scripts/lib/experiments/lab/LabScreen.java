@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.*;
 import java.util.stream.Collectors;
-import scripts.WatchIsr;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
@@ -23,6 +22,7 @@ import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.engine.StepCount;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /**
  * Shows below the lines of the lab, where they go to a terminal, what is wrong now, the step and its time, the
@@ -249,7 +249,7 @@ public final class LabScreen {
         screen.close();
     }
 
-    public synchronized void seen(WatchIsr.Snapshot now) {
+    public synchronized void seen(Snapshot now) {
         cluster.onSnapshot(now);
     }
 

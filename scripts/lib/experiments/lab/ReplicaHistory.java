@@ -18,17 +18,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.record.internal.FileRecords;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Records the controller, and each partition's leader, ISR and logs, at the end of each step of a scenario. */
 final class ReplicaHistory {
     /** @param logEnds the log end offset of each partition on each node that has it */
-    private record State(
-            String step, WatchIsr.Snapshot cluster, Set<Integer> down, Map<Integer, Map<Integer, Long>> logEnds) {
+    private record State(String step, Snapshot cluster, Set<Integer> down, Map<Integer, Map<Integer, Long>> logEnds) {
         Map<Integer, Long> logEndsOf(int partition) {
             return logEnds.getOrDefault(partition, Map.of());
         }
@@ -48,7 +47,7 @@ final class ReplicaHistory {
     }
 
     void record(String step) {
-        WatchIsr.Snapshot cluster = rig.watch().latest();
+        Snapshot cluster = rig.watch().latest();
         if (cluster == null) {
             return;
         }
@@ -64,7 +63,7 @@ final class ReplicaHistory {
         states.add(new State(step, cluster, Set.copyOf(rig.faults().broken()), logEnds));
     }
 
-    private List<TopicPartitionInfo> partitions(WatchIsr.Snapshot cluster) {
+    private List<TopicPartitionInfo> partitions(Snapshot cluster) {
         return cluster.topics().getOrDefault(topic, List.of());
     }
 
@@ -96,7 +95,7 @@ final class ReplicaHistory {
                 journal.text("evidence.after"), journal.text("evidence.controller"), journal.text("evidence.epoch")));
         String previousEpoch = "";
         for (State state : states) {
-            WatchIsr.Snapshot cluster = state.cluster;
+            Snapshot cluster = state.cluster;
             String epoch = cluster.controller() >= 0 ? "" + cluster.quorum().epoch() : "";
             boolean endsEpoch = !previousEpoch.isEmpty() && !epoch.equals(previousEpoch);
             table.addRow(List.of(state.step, describeNode(cluster.controller()), epoch), hasFailed && endsEpoch);

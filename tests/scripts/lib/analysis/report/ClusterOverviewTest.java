@@ -19,12 +19,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import scripts.WatchIsr;
-import scripts.WatchIsr.Port;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.steps.watchisr.Findings;
+import scripts.lib.steps.watchisr.Recovery;
+import scripts.lib.steps.watchisr.Snapshot;
+import scripts.lib.steps.watchisr.Until;
 import support.Browser;
 import support.PlantedBrokers;
 import support.PlantedIncident;
@@ -39,20 +40,20 @@ class ClusterOverviewTest {
             List.of(new TopicPartitionInfo(0, ONE, BOTH, BOTH), new TopicPartitionInfo(1, TWO, BOTH, BOTH));
 
     /** Nodes 1 and 2 are brokers, and node 9 is a dedicated controller. */
-    private static WatchIsr.Snapshot snapshot(Port second, Map<String, List<TopicPartitionInfo>> topics) {
-        Map<Integer, Port> ports = Map.of(1, Port.ANSWERS, 2, second, 9, Port.ANSWERS);
-        return new WatchIsr.Snapshot(
-                Cli.timestamp(), WatchIsr.Quorum.ledBy(9, 1), List.of(1, 2), ports, Set.of(9), topics);
+    private static Snapshot snapshot(Snapshot.Port second, Map<String, List<TopicPartitionInfo>> topics) {
+        Map<Integer, Snapshot.Port> ports = Map.of(1, Snapshot.Port.ANSWERS, 2, second, 9, Snapshot.Port.ANSWERS);
+        return new Snapshot(Cli.timestamp(), Snapshot.Quorum.ledBy(9, 1), List.of(1, 2), ports, Set.of(9), topics);
     }
 
     @Test
     void aDeadBrokerMakesTheMetadataOutdatedBeforeItIsFenced() {
         var records = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 7L);
         var details = new TopicDetails(records, Map.of());
-        assertFalse(ClusterOverview.of(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)), Duration.ZERO, details)
+        assertFalse(ClusterOverview.of(snapshot(Snapshot.Port.ANSWERS, Map.of("t", HEALTHY)), Duration.ZERO, details)
                 .outdated());
 
-        var overview = ClusterOverview.of(snapshot(Port.REFUSES, Map.of("t", HEALTHY)), Duration.ZERO, details);
+        var overview =
+                ClusterOverview.of(snapshot(Snapshot.Port.REFUSES, Map.of("t", HEALTHY)), Duration.ZERO, details);
 
         assertTrue(overview.outdated());
         assertEquals("1 of 2", overview.brokersOnline() + " of " + overview.brokers());
@@ -62,7 +63,7 @@ class ClusterOverviewTest {
 
     @Test
     void metadataIsOutdatedIfNoBrokerRefreshesIt() {
-        var seen = snapshot(Port.ANSWERS, Map.of("t", HEALTHY));
+        var seen = snapshot(Snapshot.Port.ANSWERS, Map.of("t", HEALTHY));
 
         assertTrue(ClusterOverview.of(seen, Duration.ofSeconds(6), TopicDetails.UNKNOWN)
                 .outdated());
@@ -104,8 +105,8 @@ class ClusterOverviewTest {
     }
 
     private static ClusterOverview fetch(PlantedBrokers brokers) throws Exception {
-        WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), WatchIsr.Until.IN_SYNC);
-        try (Admin admin = ConnectedAdmin.open(brokers.clients(Clients::new)).admin()) {
+        Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), Until.IN_SYNC);
+        try (Admin admin = ConnectedAdmin.open(brokers.clients()).admin()) {
             var leaders = ClusterOverview.respondingLeaders(seen);
             return ClusterOverview.of(seen, Duration.ZERO, TopicDetails.fetch(admin, leaders));
         }
@@ -122,7 +123,7 @@ class ClusterOverviewTest {
         topics.put("z-offline", List.of(new TopicPartitionInfo(0, null, BOTH, List.of())));
         ReportRun run = new ReportRun("live");
         LiveCluster cluster = new LiveCluster(run);
-        cluster.publish(snapshot(Port.ANSWERS, topics));
+        cluster.publish(snapshot(Snapshot.Port.ANSWERS, topics));
 
         try (Browser browser = new Browser()) {
             try (LivePage page = new LivePage(List.of(run), 0)) {
@@ -136,7 +137,7 @@ class ClusterOverviewTest {
                 }
                 browser.click(".topic button");
                 topics.put("t987", topics.get("z-offline"));
-                cluster.publish(snapshot(Port.ANSWERS, topics));
+                cluster.publish(snapshot(Snapshot.Port.ANSWERS, topics));
 
                 TestCluster.await(
                         "the update", () -> browser.text(".partitions").contains("none"));
@@ -175,7 +176,7 @@ class ClusterOverviewTest {
                     "brokers",
                     List.of(1, 2)));
         }
-        new LiveCluster(run).recordLeaderChanges(snapshot(Port.ANSWERS, Map.of("t", HEALTHY)));
+        new LiveCluster(run).recordLeaderChanges(snapshot(Snapshot.Port.ANSWERS, Map.of("t", HEALTHY)));
 
         try (Browser browser = new Browser();
                 LivePage page = new LivePage(List.of(run), 0)) {
@@ -191,8 +192,8 @@ class ClusterOverviewTest {
     @Test
     void anIncidentHasTheHeadlineAndTheOrderOfWatchIsr() throws Exception {
         Browser.required();
-        var recovery = new WatchIsr.Recovery(2, 7, WatchIsr.Progress.SHRINKING, 3L << 29, 20L << 20);
-        WatchIsr.Snapshot seen = PlantedIncident.withOthers(10, "a%d", recovery);
+        var recovery = new Recovery(2, 7, Recovery.Progress.SHRINKING, 3L << 29, 20L << 20);
+        Snapshot seen = PlantedIncident.withOthers(10, "a%d", recovery);
         ReportRun run = new ReportRun("live");
         LiveCluster cluster = new LiveCluster(run);
         cluster.recordLeaderChanges(seen);
@@ -203,9 +204,7 @@ class ClusterOverviewTest {
             browser.open(page.address());
             browser.click(".topic button");
 
-            assertEquals(
-                    new WatchIsr.Findings(seen).headlineText().orElseThrow(),
-                    browser.text(".verdict.fail > :first-child"));
+            assertEquals(new Findings(seen).headlineText().orElseThrow(), browser.text(".verdict.fail > :first-child"));
             assertTrue(browser.text("[data-now]")
                     .contains("Node 2 lacks an estimated 1.5 GiB in 7 partitions, shrinking by 20 MiB/s."));
             assertEquals("vault", browser.text(".topic button"));

@@ -7,8 +7,10 @@ import java.util.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.*;
-import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.kafka.QuorumStatus;
+import scripts.lib.core.observer.ClusterObserver;
+import scripts.lib.steps.watchisr.Snapshot;
 import support.Browser;
 import support.PlantedBrokers;
 import support.PlantedEvents;
@@ -286,10 +288,9 @@ class HeadlineTest {
     @Test
     void aVoterThatNeverFetchedHasNoLag() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-                var observer = WatchIsr.ClusterObserver.open(
-                        brokers.clients(WatchIsr.Clients::new), WatchIsr.ClusterObserver.Scope.QUORUM)) {
+                var observer = ClusterObserver.open(brokers.clients(), ClusterObserver.Scope.QUORUM)) {
             brokers.lastFetchMs.put(1, -1L);
-            WatchIsr.Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), any -> true);
+            Snapshot seen = TestCluster.awaitSnapshot(brokers.address(), Set.of(), any -> true);
             ClusterView view = new ClusterView();
             while (observer.poll(1_000).activeQuorum().isEmpty()) {
                 assertFalse(observer.judge().status().isLeaderless());
@@ -308,11 +309,11 @@ class HeadlineTest {
 
     static Map<String, Object> cluster(String frozenSince, boolean mayBeEarlier) {
         Node one = new Node(1, "localhost", 29192);
-        WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
+        Snapshot seen = new Snapshot(
                 Cli.timestamp(),
-                new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.parse(frozenSince), mayBeEarlier),
+                new Snapshot.Quorum(QuorumStatus.LOST, -1, -1, Instant.parse(frozenSince), mayBeEarlier),
                 List.of(1, 2, 3),
-                new TreeMap<>(Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES)),
+                new TreeMap<>(Map.of(1, Snapshot.Port.ANSWERS, 2, Snapshot.Port.REFUSES, 3, Snapshot.Port.REFUSES)),
                 Set.of(),
                 Map.of("t", List.of(new TopicPartitionInfo(0, one, List.of(one), List.of(one)))));
         Map<String, Object> cluster = new LinkedHashMap<>(new ClusterView().forPage(seen));

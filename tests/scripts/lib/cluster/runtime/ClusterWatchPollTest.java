@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedBrokers;
 
@@ -24,7 +24,7 @@ class ClusterWatchPollTest {
             brokers.isr = List.of(1, 2);
             ClusterWatch watch = new ClusterWatch(impatientCluster(brokers, directory), List.of("t"), snapshot -> {});
 
-            assertThrows(WatchIsr.Exit.class, watch::awaitInSync);
+            assertThrows(Exit.class, watch::awaitInSync);
 
             assertEquals(3, watch.latest().total().online());
         }

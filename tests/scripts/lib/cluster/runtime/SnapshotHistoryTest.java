@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import scripts.WatchIsr;
+import scripts.lib.steps.watchisr.Snapshot;
 
 class SnapshotHistoryTest {
-    private static final Predicate<WatchIsr.Snapshot> LACKS_NODE_2 =
+    private static final Predicate<Snapshot> LACKS_NODE_2 =
             snapshot -> !snapshot.brokers().contains(2);
 
     private final SnapshotHistory history = new SnapshotHistory();
 
-    private WatchIsr.Snapshot see(String name, Integer... brokers) {
-        var snapshot = new WatchIsr.Snapshot(name, null, List.of(brokers), Map.of(), Set.of(), Map.of());
+    private Snapshot see(String name, Integer... brokers) {
+        var snapshot = new Snapshot(name, null, List.of(brokers), Map.of(), Set.of(), Map.of());
         history.add(snapshot);
         return snapshot;
     }

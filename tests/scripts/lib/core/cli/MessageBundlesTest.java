@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.WatchIsr;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.NodeFault;
+import scripts.lib.steps.watchisr.Finding;
 import support.Repository;
 
 /** Checks that every message that the code can ask for exists in both languages, with the same placeholders. */
@@ -83,7 +83,7 @@ class MessageBundlesTest {
     void reportUsesAllOfItsMessagesAndEmbedsOnlyThoseForScripts() throws IOException {
         Set<String> keys = new TreeSet<>(load(REPORT_BUNDLE, "").stringPropertyNames());
         // The server chooses these keys. IsrScreenTest checks their texts.
-        for (WatchIsr.Sentence sentence : WatchIsr.Sentence.values()) {
+        for (Finding.Sentence sentence : Finding.Sentence.values()) {
             assertTrue(keys.remove("web.finding." + sentence.key()), sentence.key());
         }
 

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -29,6 +28,7 @@ import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.steps.killnode.Access;
 import scripts.lib.steps.killnode.RuntimeKind;
+import scripts.lib.steps.watchisr.Snapshot;
 
 /** Tests the texts and the timing of scenario steps, without a cluster. */
 class ScenarioRunTest {
@@ -84,7 +84,7 @@ class ScenarioRunTest {
         };
         ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
             @Override
-            public WatchIsr.Snapshot await(String what, Predicate<WatchIsr.Snapshot> condition) {
+            public Snapshot await(String what, Predicate<Snapshot> condition) {
                 return null;
             }
         };
@@ -121,8 +121,8 @@ class ScenarioRunTest {
         Shape cluster = new Shape(EN, ClusterRoles.CLASSIC);
         ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
             @Override
-            public WatchIsr.Snapshot await(String what, Predicate<WatchIsr.Snapshot> condition) {
-                return new WatchIsr.Snapshot("", WatchIsr.Quorum.ledBy(1, 2), List.of(), Map.of(), Set.of(), Map.of());
+            public Snapshot await(String what, Predicate<Snapshot> condition) {
+                return new Snapshot("", Snapshot.Quorum.ledBy(1, 2), List.of(), Map.of(), Set.of(), Map.of());
             }
 
             @Override
@@ -131,7 +131,7 @@ class ScenarioRunTest {
             }
 
             @Override
-            public Onset findOnset(WatchIsr.Snapshot met, long earliestNanos, Predicate<WatchIsr.Snapshot> test) {
+            public Onset findOnset(Snapshot met, long earliestNanos, Predicate<Snapshot> test) {
                 return new Onset(met, onsetNanos);
             }
         };

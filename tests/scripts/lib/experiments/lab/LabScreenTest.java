@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
-import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
@@ -87,10 +86,7 @@ class LabScreenTest {
     }
 
     @Test
-    void onlyWhatIsWrongIsRed() {
-        String red = "\033[31m", green = "\033[32m";
-        assertEquals(red + "No active controller\033[m, 1 of 3", WatchIsr.paint("No active controller, 1 of 3"));
-        assertTrue(WatchIsr.paint("Active: active controller 2").contains(green + "active controller"));
+    void onlyTheVerdictAtTheStartOfALineIsColored() {
         assertTrue(LabScreen.paintVerdict("PASS: all is there").startsWith("\033[1;32mPASS\033[m: "));
         assertTrue(LabScreen.paintVerdict("FAIL: 3 lost").startsWith("\033[1;31mFAIL\033[m: "));
         assertEquals("It will PASS: or not", LabScreen.paintVerdict("It will PASS: or not"));

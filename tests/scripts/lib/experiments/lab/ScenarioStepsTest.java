@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.WatchIsr;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -35,6 +34,7 @@ import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.wire.WireFaultParser;
 import scripts.lib.faults.wire.WireFaults;
+import scripts.lib.steps.watchisr.Snapshot;
 import support.TestCluster;
 
 /** Plays whole scenarios without a cluster. The faults are only recorded, and every condition holds at once. */
@@ -66,9 +66,9 @@ class ScenarioStepsTest {
         };
         ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
             @Override
-            public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) {
+            public Snapshot await(String condition, Predicate<Snapshot> test) {
                 operations.add(condition);
-                return new WatchIsr.Snapshot("", WatchIsr.Quorum.ledBy(1, 1), List.of(), Map.of(), Set.of(), Map.of());
+                return new Snapshot("", Snapshot.Quorum.ledBy(1, 1), List.of(), Map.of(), Set.of(), Map.of());
             }
         };
         rig = new Rig(cluster, faults, watch, journal, new LabAlarm());

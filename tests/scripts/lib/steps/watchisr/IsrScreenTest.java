@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.watchisr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +12,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.EscapeTest;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.kafka.QuorumStatus;
 import support.PlantedIncident;
 
 /** Tests how watch-isr presents an incident in a large cluster. */
@@ -21,7 +23,7 @@ class IsrScreenTest {
 
     @Test
     void leadsWithTheConsequence() {
-        List<String> lines = new WatchIsr.Screen(PlantedIncident.withOthers(418, NAMES), 79, 23).lines(0);
+        List<String> lines = new Screen(PlantedIncident.withOthers(418, NAMES), 79, 23).lines(0);
 
         assertEquals(
                 "Node 3 is down. vault-0 is offline. half-1 refuses acks=all. 418 other partitions lack a replica.",
@@ -40,7 +42,7 @@ class IsrScreenTest {
     @CsvSource({"79, 23", "79, 15", "69, 23", "199, 59"})
     void showsOrCountsEveryPartitionWithItsWholeName(int width, int height) {
         String names = "a.very.long.prefix.for.a.topic.%03d.and.an.equally.long.suffix";
-        List<String> lines = new WatchIsr.Screen(PlantedIncident.withOthers(418, names), width, height).lines(0);
+        List<String> lines = new Screen(PlantedIncident.withOthers(418, names), width, height).lines(0);
 
         String screen = String.join("\n", lines);
         long shown = lines.stream()
@@ -52,8 +54,8 @@ class IsrScreenTest {
 
     @Test
     void noLineGrowsWithTheNumberOfTopics() {
-        String few = WatchIsr.describe(PlantedIncident.withOthers(10, NAMES)).toString();
-        String many = WatchIsr.describe(PlantedIncident.withOthers(900, NAMES)).toString();
+        String few = StateText.describe(PlantedIncident.withOthers(10, NAMES)).toString();
+        String many = StateText.describe(PlantedIncident.withOthers(900, NAMES)).toString();
 
         assertEquals(few.replaceAll("\\d+", "N"), many.replaceAll("\\d+", "N"));
         assertTrue(many.contains("(vault 0 of 1, half 3 of 4, "), many);
@@ -62,7 +64,7 @@ class IsrScreenTest {
     @Test
     void theDashboardHasTheSameSentences() {
         Map<String, String> expected = new TreeMap<>();
-        for (WatchIsr.Sentence sentence : WatchIsr.Sentence.values()) {
+        for (Finding.Sentence sentence : Finding.Sentence.values()) {
             expected.put("web.finding." + sentence.key(), sentence.template);
         }
 
@@ -71,13 +73,12 @@ class IsrScreenTest {
 
     @Test
     void frozenMetadataDoesNotContradictTheHeadline() {
-        WatchIsr.Snapshot before = PlantedIncident.withOthers(0, NAMES);
-        var lost = new WatchIsr.Quorum(WatchIsr.QuorumStatus.LOST, -1, -1, Instant.now(), false);
-        var ports = Map.of(1, WatchIsr.Port.ANSWERS, 2, WatchIsr.Port.REFUSES, 3, WatchIsr.Port.REFUSES);
-        var now = new WatchIsr.Snapshot(before.ts(), lost, before.brokers(), ports, Set.of(), before.topics());
+        Snapshot before = PlantedIncident.withOthers(0, NAMES);
+        var lost = new Snapshot.Quorum(QuorumStatus.LOST, -1, -1, Instant.now(), false);
+        var ports = Map.of(1, Snapshot.Port.ANSWERS, 2, Snapshot.Port.REFUSES, 3, Snapshot.Port.REFUSES);
+        var now = new Snapshot(before.ts(), lost, before.brokers(), ports, Set.of(), before.topics());
 
-        String screen =
-                String.join("\n", new WatchIsr.Screen(now, 199, 40).lines(0)).replaceAll(" +", " ");
+        String screen = String.join("\n", new Screen(now, 199, 40).lines(0)).replaceAll(" +", " ");
 
         assertTrue(
                 screen.startsWith(
@@ -86,5 +87,25 @@ class IsrScreenTest {
                 screen);
         assertTrue(screen.contains("half-1 no leader 2 (down)"), screen);
         assertFalse(screen.contains("offline 1 of") || screen.contains("OFFLINE"), screen);
+    }
+
+    @Test
+    void topicsThatAreWatchedAreHarmless() {
+        Snapshot seen = new Snapshot(
+                "2026-11-23T12:00:00.000000Z",
+                Snapshot.Quorum.ledBy(1, 1),
+                List.of(1),
+                Map.of(1, Snapshot.Port.ANSWERS),
+                Set.of(),
+                Map.of(EscapeTest.HOSTILE, List.of()));
+        String state = String.join(" | ", StateText.describe(seen));
+        EscapeTest.assertHarmless(state);
+        assertEquals(1, state.lines().count(), state);
+    }
+
+    @Test
+    void onlyWhatIsWrongIsRed() {
+        assertEquals("\033[31mNo active controller\033[m, 1 of 3", Screen.paint("No active controller, 1 of 3"));
+        assertTrue(Screen.paint("Active: active controller 2").contains("\033[32mactive controller"));
     }
 }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.watchisr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +11,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
 import support.TestCluster;
@@ -18,17 +20,17 @@ import support.TestCluster;
 /** Tests how a wait of watch-isr ends. */
 @Timeout(120)
 class IsrWaitTest {
-    private static WatchIsr.Watcher watcher(WatchIsr.Clients clients) {
-        return new WatchIsr.Watcher(() -> clients, new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(20), true));
+    private static Watcher watcher(Clients clients) {
+        return new Watcher(() -> clients, new WatchSettings(Set.of(), false, Duration.ofMillis(20), true));
     }
 
     @Test
     void aHealthyBrokerWithoutTheClientsListenerIsInSync() throws Exception {
         try (var brokers = new PlantedBrokers(Kind.PART_LISTENER, 0)) {
-            var now = watcher(brokers.clients(WatchIsr.Clients::new)).snapshot();
+            var now = watcher(brokers.clients()).snapshot();
 
             assertEquals(List.of(1, 2, 3), now.brokers());
-            assertTrue(WatchIsr.Until.IN_SYNC.test(now), now.toString());
+            assertTrue(Until.IN_SYNC.test(now), now.toString());
         }
     }
 
@@ -36,16 +38,15 @@ class IsrWaitTest {
     void failsIfTheStateIsNotReachedInTime() throws Exception {
         try (var brokers = new PlantedBrokers(Kind.KAFKA_4, 0)) {
             brokers.isr = List.of(1, 2);
-            var watcher = watcher(brokers.clients(WatchIsr.Clients::new));
+            var watcher = watcher(brokers.clients());
 
             // On a busy machine, a short timeout can expire before the first response.
-            WatchIsr.Exit failure;
+            Exit failure;
             long timeoutMs = 200;
             do {
                 Duration timeout = Duration.ofMillis(timeoutMs);
                 failure = assertThrows(
-                        WatchIsr.Exit.class,
-                        () -> watcher.await(WatchIsr.Until.IN_SYNC, timeout, new WatchIsr.Listener() {}));
+                        Exit.class, () -> watcher.await(Until.IN_SYNC, timeout, new Watcher.Listener() {}));
                 timeoutMs *= 2;
             } while (failure.code == Cli.UNREACHABLE && timeoutMs < 30_000);
 
@@ -58,10 +59,10 @@ class IsrWaitTest {
     void closesItsAdminClients() throws Exception {
         try (var brokers = new PlantedBrokers(Kind.KAFKA_4, 0)) {
             String clientId = UUID.randomUUID().toString();
-            var clients = brokers.clients(WatchIsr.Clients::new);
+            var clients = brokers.clients();
             clients.properties().put("client.id", clientId);
 
-            watcher(clients).await(now -> hasOpenClient(clientId), TestCluster.PATIENCE, new WatchIsr.Listener() {});
+            watcher(clients).await(now -> hasOpenClient(clientId), TestCluster.PATIENCE, new Watcher.Listener() {});
 
             TestCluster.await("the clients to close", () -> !hasOpenClient(clientId));
         }

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.watchisr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,22 +28,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import scripts.WatchIsr.Snapshot;
+import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.kafka.PartitionState;
+import scripts.lib.core.kafka.QuorumStatus;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests the engine of watch-isr. The mock brokers have one topic with nine replicas. */
 class IsrWatcherTest {
     private PlantedBrokers brokers;
-    private WatchIsr.Watcher watcher;
+    private Watcher watcher;
 
     @BeforeEach
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-        var settings = new WatchIsr.Settings(Set.of(), false, Duration.ofMillis(20), true);
-        watcher = new WatchIsr.Watcher(() -> brokers.clients(WatchIsr.Clients::new), settings);
+        var settings = new WatchSettings(Set.of(), false, Duration.ofMillis(20), true);
+        watcher = new Watcher(() -> brokers.clients(), settings);
     }
 
     @AfterEach
@@ -51,14 +53,14 @@ class IsrWatcherTest {
         brokers.close();
     }
 
-    private Snapshot await(WatchIsr.Until condition) throws Exception {
-        return watcher.await(condition, TestCluster.PATIENCE, new WatchIsr.Listener() {});
+    private Snapshot await(Until condition) throws Exception {
+        return watcher.await(condition, TestCluster.PATIENCE, new Watcher.Listener() {});
     }
 
     @Test
     void aStartingControllerIsNotMistakenForZooKeeper() throws Exception {
-        Set<WatchIsr.QuorumStatus> seen = new HashSet<>();
-        watcher.watchUntil(() -> seen.size() > 1, new WatchIsr.Listener() {
+        Set<QuorumStatus> seen = new HashSet<>();
+        watcher.watchUntil(() -> seen.size() > 1, new Watcher.Listener() {
             @Override
             public void onSnapshot(Snapshot now) {
                 seen.add(now.quorum().status());
@@ -66,13 +68,13 @@ class IsrWatcherTest {
             }
         });
 
-        assertFalse(seen.contains(WatchIsr.QuorumStatus.UNSUPPORTED), seen.toString());
+        assertFalse(seen.contains(QuorumStatus.UNSUPPORTED), seen.toString());
     }
 
     @Test
     void reportsAShrinkingIsrAsAChange() throws Exception {
         List<Integer> counts = new ArrayList<>();
-        var listener = new WatchIsr.Listener() {
+        var listener = new Watcher.Listener() {
             @Override
             public void onChange(Snapshot before, Snapshot now) {
                 counts.add(now.total().inSync());
@@ -80,10 +82,10 @@ class IsrWatcherTest {
             }
         };
 
-        Snapshot last = watcher.await(WatchIsr.Until.UNDER_REPLICATED, TestCluster.PATIENCE, listener);
+        Snapshot last = watcher.await(Until.UNDER_REPLICATED, TestCluster.PATIENCE, listener);
 
         assertEquals(List.of(9, 6), List.of(counts.get(0), counts.get(counts.size() - 1)));
-        assertEquals(new WatchIsr.ReplicaCounts(3, 3, 3, 6, 9), last.total());
+        assertEquals(new ReplicaCounts(3, 3, 3, 6, 9), last.total());
     }
 
     /** An isolated broker keeps serving its old metadata. Snapshots share their topics until a response is used. */
@@ -104,7 +106,7 @@ class IsrWatcherTest {
                     return true;
                 },
                 TestCluster.PATIENCE,
-                new WatchIsr.Listener() {});
+                new Watcher.Listener() {});
 
         // One response may precede the quorum's, and another may already be on its way.
         assertTrue(staleResponses.size() <= 2, staleResponses.size() + " stale responses were used");
@@ -117,17 +119,15 @@ class IsrWatcherTest {
         Snapshot now = watcher.snapshot();
 
         assertEquals(9, now.total().inSync());
-        assertEquals(WatchIsr.Port.REFUSES, now.nodes().get(3));
-        assertFalse(WatchIsr.Until.IN_SYNC.test(now));
+        assertEquals(Snapshot.Port.REFUSES, now.nodes().get(3));
+        assertFalse(Until.IN_SYNC.test(now));
     }
 
     @Test
     void aMissingPermissionIsNotALostQuorum() throws Exception {
         brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
 
-        assertEquals(
-                WatchIsr.QuorumStatus.DENIED,
-                await(WatchIsr.Until.IN_SYNC).quorum().status());
+        assertEquals(QuorumStatus.DENIED, await(Until.IN_SYNC).quorum().status());
     }
 
     @Test
@@ -136,12 +136,12 @@ class IsrWatcherTest {
         brokers.ignoredQuorumRequests.set(1);
         brokers.isMetadataAdvancing = true;
 
-        assertEquals(WatchIsr.QuorumStatus.DENIED, watcher.snapshot().quorum().status());
+        assertEquals(QuorumStatus.DENIED, watcher.snapshot().quorum().status());
     }
 
     @Test
     void onlyAClusterWithAnAuthorizerMayHideTopics() throws Exception {
-        Snapshot now = await(WatchIsr.Until.IN_SYNC);
+        Snapshot now = await(Until.IN_SYNC);
         assertTrue(watcher.mayHideTopics(now), "the broker doesn't report whether it has an authorizer");
 
         brokers.settings.put("authorizer.class.name", "");
@@ -153,11 +153,11 @@ class IsrWatcherTest {
 
     @Test
     void aChangeContinuesOnTheNextLineOfANarrowTerminal() throws Exception {
-        Snapshot before = await(WatchIsr.Until.IN_SYNC);
+        Snapshot before = await(Until.IN_SYNC);
         brokers.fenced = Set.of(3);
         brokers.isr = List.of(1, 2);
 
-        List<String> lines = WatchIsr.news(before, await(WatchIsr.Until.UNDER_REPLICATED), 59);
+        List<String> lines = StateText.news(before, await(Until.UNDER_REPLICATED), 59);
 
         assertEquals(
                 List.of("broker 3 left 3 ISRs | in-sync replicas 6 of 9", "brokers 1,2 | URP 3"),
@@ -180,11 +180,11 @@ class IsrWatcherTest {
         brokers.adding = List.of(3);
 
         Snapshot now =
-                watcher.await(seen -> !seen.reassigned().isEmpty(), TestCluster.PATIENCE, new WatchIsr.Listener() {});
+                watcher.await(seen -> !seen.reassigned().isEmpty(), TestCluster.PATIENCE, new Watcher.Listener() {});
 
-        assertEquals(new WatchIsr.ReplicaCounts(3, 3, 0, 6, 6), now.total());
+        assertEquals(new ReplicaCounts(3, 3, 0, 6, 6), now.total());
         assertEquals(List.of(), now.affected());
-        assertFalse(WatchIsr.Until.IN_SYNC.test(now));
+        assertFalse(Until.IN_SYNC.test(now));
     }
 
     @Test
@@ -220,12 +220,12 @@ class IsrWatcherTest {
     @Test
     void aBrokerThatOnlyThisClientCannotReachIsNotDown() throws Exception {
         brokers.portOfThird = OptionalInt.of(1);
-        assertEquals(Optional.of("Node 3 doesn't respond."), new WatchIsr.Findings(watcher.snapshot()).headlineText());
+        assertEquals(Optional.of("Node 3 doesn't respond."), new Findings(watcher.snapshot()).headlineText());
 
         brokers.lastFetchMs.put(3, 1L);
         assertEquals(
                 Optional.of("Node 3 is down. 3 partitions lack a replica."),
-                new WatchIsr.Findings(watcher.snapshot()).headlineText());
+                new Findings(watcher.snapshot()).headlineText());
     }
 
     @Test
@@ -260,7 +260,7 @@ class IsrWatcherTest {
                 each.portOfThird = OptionalInt.of(third.port());
             }
             brokers.replicaBytes = 9_000_000;
-            Map<WatchIsr.Progress, Long> estimates = new HashMap<>();
+            Map<Recovery.Progress, Long> estimates = new HashMap<>();
             long startNanos = System.nanoTime();
 
             watcher.await(
@@ -274,10 +274,10 @@ class IsrWatcherTest {
                         return estimates.size() == 2;
                     },
                     TestCluster.PATIENCE,
-                    new WatchIsr.Listener() {});
+                    new Watcher.Listener() {});
 
             assertEquals(
-                    Map.of(WatchIsr.Progress.FIRST_ESTIMATE, 27_000_000L, WatchIsr.Progress.SHRINKING, 15_000_000L),
+                    Map.of(Recovery.Progress.FIRST_ESTIMATE, 27_000_000L, Recovery.Progress.SHRINKING, 15_000_000L),
                     estimates);
             assertTrue(
                     Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() >= 5,
@@ -291,7 +291,7 @@ class IsrWatcherTest {
         List<Object> responses = new ArrayList<>();
         long startNanos = System.nanoTime();
 
-        watcher.watchUntil(() -> responses.size() >= 20, new WatchIsr.Listener() {
+        watcher.watchUntil(() -> responses.size() >= 20, new Watcher.Listener() {
             @Override
             public void onSnapshot(Snapshot now) {
                 responses.add(System.identityHashCode(now.topics()));
@@ -336,7 +336,7 @@ class IsrWatcherTest {
         Set<Object> responses = Collections.newSetFromMap(new IdentityHashMap<>());
 
         var isBack = new AtomicBoolean();
-        watcher.watchUntil(isBack::get, new WatchIsr.Listener() {
+        watcher.watchUntil(isBack::get, new Watcher.Listener() {
             @Override
             public void onSnapshot(Snapshot now) {
                 brokers.responseDelayMs = 1_600;
@@ -357,7 +357,7 @@ class IsrWatcherTest {
         brokers.portOfThird = OptionalInt.of(1);
         brokers.lastFetchMs.put(3, 1L);
         assertEquals(
-                WatchIsr.PartitionState.UNDER_MIN_ISR,
+                PartitionState.UNDER_MIN_ISR,
                 watcher.snapshot().affected().get(0).state());
     }
 
@@ -380,7 +380,7 @@ class IsrWatcherTest {
     @Test
     void aRunningWatchOpensNoFurtherConnections() throws Exception {
         List<Integer> counts = new ArrayList<>();
-        watcher.watchUntil(() -> counts.size() >= 30, new WatchIsr.Listener() {
+        watcher.watchUntil(() -> counts.size() >= 30, new Watcher.Listener() {
             @Override
             public void onSnapshot(Snapshot now) {
                 counts.add(brokers.connections.get());

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ad5c0967
+// The formatter notices an edit by this checksum: 9a466dac
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1003,18 +1003,12 @@ public class CreateTopic implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements IntSupplier {
+    public static class Exit extends RuntimeException {
         public final int code;
 
         public Exit(int code, String message) {
             super(message);
             this.code = code;
-        }
-
-        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
-        @Override
-        public int getAsInt() {
-            return code;
         }
     }
 
@@ -1818,8 +1812,8 @@ public class CreateTopic implements Callable<Integer> {
 
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof IntSupplier exit) {
-                return new Exit(exit.getAsInt(), e.getMessage());
+            if (e instanceof Exit exit) {
+                return exit;
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof SslAuthenticationException) {

@@ -137,7 +137,7 @@ public class Dashboard implements Callable<Integer> {
         connection.events = common.events;
 
         var settings = new WatchSettings(Set.of(), false, METADATA_INTERVAL, false);
-        var watcher = new Watcher(() -> connection.clients(), settings);
+        var watcher = new Watcher(connection::clients, settings);
         watcher.watchUntil(() -> false, new IsrEvents(connection::emit) {
             @Override
             public void onQuorum(QuorumSample quorum) {

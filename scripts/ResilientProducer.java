@@ -1,11 +1,14 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
+// This file is yours to copy and change. It runs alone in any directory.
+// A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
+// The formatter notices an edit by this checksum: 0153c1e6
+//DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
-//DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DESCRIPTION Sends numbered records through failures and logs the outcome of each one
@@ -35,7 +38,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
-import javax.net.ssl.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -99,7 +101,7 @@ public class ResilientProducer implements Callable<Integer> {
     long count = Long.MAX_VALUE;
 
     @Option(names = "--duration", paramLabel = "DURATION", description = "How long to send records, such as 30s or 5m.")
-    Duration duration = Pace.FOREVER;
+    Duration duration = SendSettings.Pace.FOREVER;
 
     @Option(
             names = "--producers",
@@ -125,7 +127,7 @@ public class ResilientProducer implements Callable<Integer> {
                         "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
                                 + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself"
                                 + " resends a record after an error or a timeout, which can create duplicates.")
-        Mode mode = Mode.RESILIENT;
+        SendSettings.Mode mode = SendSettings.Mode.RESILIENT;
 
         @Option(
                 names = "--send-timeout",
@@ -162,7 +164,7 @@ public class ResilientProducer implements Callable<Integer> {
                 paramLabel = "ID",
                 description = "The run ID to use in the record keys (default: a timestamp). Each key has the form"
                         + " RUN/PRODUCER/NUMBER.")
-        String runId = Identity.newRunId();
+        String runId = SendSettings.Identity.newRunId();
 
         @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
         void run(String id) {
@@ -173,7 +175,7 @@ public class ResilientProducer implements Callable<Integer> {
                 names = "--producer-id",
                 paramLabel = "ID",
                 description = "The producer ID to use in the record keys (default: a random ID).")
-        String producerId = Identity.newProducerId();
+        String producerId = SendSettings.Identity.newProducerId();
     }
 
     @Mixin
@@ -199,61 +201,146 @@ public class ResilientProducer implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Settings settings = settings();
-        Clients clients = connect(settings.delivery);
+        SendSettings settings = settings();
+        Clients clients = connect(settings.delivery());
 
-        Report report = new Report(clients, settings);
-        Summary summary = new Sender(clients, settings, report).produce();
+        SendReport report = new SendReport(output, clients, settings);
+        SendSummary summary = new Sender(clients, settings, report).produce();
         report.conclude(summary);
         return OK;
     }
 
-    // ---- The engine ----
+    SendSettings settings() {
+        if (rate <= 0 || producers < 1) {
+            throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
+        }
+        if (count < 0) {
+            throw new Exit(USAGE, "--count must not be negative. To send without a limit, leave it out.");
+        }
+        if (Stream.of(ledger.runId, ledger.producerId).anyMatch(id -> id.isEmpty() || id.contains("/"))) {
+            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
+        }
 
-    public record Settings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {}
-
-    /** The rate and the count are totals across the producers. */
-    public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
-        public static final Duration FOREVER = Duration.ofDays(36_500);
+        var pace = new SendSettings.Pace(rate, count, duration, producers);
+        var overrides = ClientHints.parse(producer.commandProperties);
+        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
+        var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
+        return new SendSettings(topic, pace, delivery, identity, ledgerFile);
     }
 
-    public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
-        /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
-        public EffectiveSettings resolve(Clients clients) {
-            Properties properties = clients.propertiesWith(Map.of("acks", acks));
-            if (mode == Mode.RESILIENT) {
-                properties.remove("enable.idempotence");
-            } else {
-                properties.put("enable.idempotence", "false");
+    private Clients connect(SendSettings.Delivery delivery) {
+        Consumer<String> warnings = output::say;
+        Clients clients = connection.resolve(warnings);
+        ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
+
+        warnAboutSurprises(clients, delivery);
+
+        // The admin client must reach the same cluster as the producer.
+        Map<String, String> reach = new HashMap<>(delivery.overrides());
+        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
+        Clients effective = connection.clientsFor(clients.propertiesWith(reach));
+        if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
+            output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());
+        }
+        connection.announceCluster(warnings);
+        return effective;
+    }
+
+    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
+    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
+        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
+        var used = new TreeMap<>(
+                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
+        used.keySet().removeAll(delivery.overrides().keySet());
+        used.forEach((name, value) -> {
+            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
+                output.say(
+                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
+                                + " --command-property.",
+                        name, value);
             }
-            properties.putAll(overrides);
+        });
 
-            // In a transaction, the commit would decide which records count as written.
-            properties.remove("transactional.id");
-            properties.put("key.serializer", StringSerializer.class.getName());
-            properties.put("value.serializer", StringSerializer.class.getName());
-
-            ProducerConfig parsed = new ProducerConfig(properties);
-            long offerTimeoutMs = properties.containsKey("max.block.ms")
-                    ? parsed.getLong("max.block.ms")
-                    : parsed.getInt("delivery.timeout.ms");
-            return new EffectiveSettings(
-                    properties,
-                    Acks.nameOf(parsed.getString("acks")),
-                    parsed.getBoolean("enable.idempotence"),
-                    offerTimeoutMs);
+        if (delivery.mode() == SendSettings.Mode.RESILIENT
+                && effective.acks().equals("all")
+                && "false".equals(used.get("enable.idempotence"))) {
+            output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
         }
     }
 
-    /**
-     * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use these.
-     *
-     * @param offerTimeoutMs how long a record may wait until the client accepts it
-     */
-    public record EffectiveSettings(Properties properties, String acks, boolean isIdempotent, long offerTimeoutMs) {}
+    // ---- The engine ----
+
+    /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
+    public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
+
+        /** The rate and the count are totals across the producers. */
+        public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
+            public static final Duration FOREVER = Duration.ofDays(36_500);
+        }
+
+        public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
+            /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
+            public EffectiveSettings resolve(Clients clients) {
+                Properties properties = clients.propertiesWith(Map.of("acks", acks));
+                if (mode == Mode.RESILIENT) {
+                    properties.remove("enable.idempotence");
+                } else {
+                    properties.put("enable.idempotence", "false");
+                }
+                properties.putAll(overrides);
+
+                // In a transaction, the commit would decide which records count as written.
+                properties.remove("transactional.id");
+                properties.put("key.serializer", StringSerializer.class.getName());
+                properties.put("value.serializer", StringSerializer.class.getName());
+
+                ProducerConfig parsed = new ProducerConfig(properties);
+                long offerTimeoutMs = properties.containsKey("max.block.ms")
+                        ? parsed.getLong("max.block.ms")
+                        : parsed.getInt("delivery.timeout.ms");
+                return new EffectiveSettings(
+                        properties,
+                        Acks.nameOf(parsed.getString("acks")),
+                        parsed.getBoolean("enable.idempotence"),
+                        offerTimeoutMs);
+            }
+        }
+
+        public enum Mode {
+            RESILIENT,
+            NAIVE;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        /**
+         * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use these.
+         *
+         * @param offerTimeoutMs how long a record may wait until the client accepts it
+         */
+        public record EffectiveSettings(
+                Properties properties, String acks, boolean isIdempotent, long offerTimeoutMs) {}
+
+        /** The first two parts of each record's key. */
+        public record Identity(String runId, String producerId) {
+            public static String newRunId() {
+                return Output.timestamp(Instant.now()).replaceAll("[^0-9T]", "");
+            }
+
+            public static String newProducerId() {
+                return "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
+            }
+        }
+    }
 
     /** Performs one run. Other threads may observe it and stop it. Its lock guards the counts and the gaps. */
     public static class Sender {
+        private static final long NO_OFFSET = -1;
+
         private static final long TICK_MS = 50;
         private static final long MIN_SLEEP_NANOS = 1_000_000;
         private static final long MAX_BLOCK_MS = 1_000;
@@ -261,12 +348,12 @@ public class ResilientProducer implements Callable<Integer> {
         private static final Duration INTERRUPT_GRACE = Duration.ofSeconds(3);
 
         private final Clients clients;
-        private final Settings settings;
-        private final EffectiveSettings effective;
-        private final Pace pace;
+        private final SendSettings settings;
+        private final SendSettings.EffectiveSettings effective;
+        private final SendSettings.Pace pace;
         private final Duration maxDeliveryTime;
         private final boolean isResilient;
-        private final Listener listener;
+        private final SendListener listener;
 
         private final List<Lane> lanes = new CopyOnWriteArrayList<>();
         private final LedgerWriter ledger = new LedgerWriter();
@@ -286,21 +373,21 @@ public class ResilientProducer implements Callable<Integer> {
         private long errors;
         private long duplicates;
 
-        public Sender(Clients clients, Settings settings, Listener listener) {
+        public Sender(Clients clients, SendSettings settings, SendListener listener) {
             this.clients = clients;
             this.settings = settings;
             this.listener = listener;
-            effective = settings.delivery.resolve(clients);
-            maxDeliveryTime = ClientHints.maxDeliveryTime(effective.properties);
-            pace = settings.pace;
-            isResilient = settings.delivery.mode == Mode.RESILIENT;
-            stalls = new StallDetector(gaps, settings.delivery.sendTimeout);
+            effective = settings.delivery().resolve(clients);
+            maxDeliveryTime = ClientHints.maxDeliveryTime(effective.properties());
+            pace = settings.pace();
+            isResilient = settings.delivery().mode() == SendSettings.Mode.RESILIENT;
+            stalls = new StallDetector(gaps, settings.delivery().sendTimeout());
         }
 
         /** Sends until the count, the duration, {@link #stop()} or an interrupt. It then waits for the outcomes. */
-        public Summary produce() throws Exception {
+        public SendSummary produce() throws Exception {
             Thread monitor = new Thread(this::monitor, "ledger-writer");
-            Summary summary;
+            SendSummary summary;
             try {
                 connect();
                 listener.onStart(effective);
@@ -351,9 +438,9 @@ public class ResilientProducer implements Callable<Integer> {
             }
 
             Future<RecordMetadata> send() {
-                String key = settings.identity.runId + "/" + lane.id + "/" + seq;
+                String key = settings.identity().runId() + "/" + lane.id + "/" + seq;
                 String value = "Message " + seq + ", sent " + Instant.EPOCH.plus(sentUs, MICROS);
-                var record = new ProducerRecord<>(settings.topic, partition, key, value);
+                var record = new ProducerRecord<>(settings.topic(), partition, key, value);
                 if (number > 1) {
                     record.headers().add("attempt", String.valueOf(number).getBytes(UTF_8));
                 }
@@ -377,11 +464,11 @@ public class ResilientProducer implements Callable<Integer> {
 
             /** If no broker is known or the buffer is full, send() times out before it has accepted the record. */
             private void onCompletion(RecordMetadata metadata, Exception error) {
-                boolean wasTurnedAway = error instanceof TimeoutException && moment() == Moment.INSIDE_SEND;
+                boolean wasTurnedAway = error instanceof TimeoutException && moment() == Outcome.Moment.INSIDE_SEND;
                 if (isResilient
                         && !isAbandoned
                         && wasTurnedAway
-                        && MICROSECONDS.toMillis(nowUs() - sentUs) < effective.offerTimeoutMs) {
+                        && MICROSECONDS.toMillis(nowUs() - sentUs) < effective.offerTimeoutMs()) {
                     mustOfferAgain = true;
                 } else {
                     resolve(metadata == null ? NO_OFFSET : metadata.offset(), error);
@@ -398,19 +485,19 @@ public class ResilientProducer implements Callable<Integer> {
                 }
             }
 
-            Result result(Outcome outcome, long offset, Exception error) {
-                return new Result(lane.id, seq, number, outcome, partition, offset, nowUs() - sentUs, error);
+            SendResult result(Outcome outcome, long offset, Exception error) {
+                return new SendResult(lane.id, seq, number, outcome, partition, offset, nowUs() - sentUs, error);
             }
 
             /** A callback runs on the sending thread only if it comes from inside send(). */
-            private Moment moment() {
+            private Outcome.Moment moment() {
                 if (sendingThread == null || sendingThread == Thread.currentThread()) {
-                    return Moment.INSIDE_SEND;
+                    return Outcome.Moment.INSIDE_SEND;
                 }
                 boolean hasRetried = lane.producer.metrics().values().stream()
                         .filter(metric -> metric.metricName().name().equals("record-retry-total"))
                         .anyMatch(metric -> (Double) metric.metricValue() > 0);
-                return hasRetried ? Moment.AFTER_RETRY : Moment.FIRST_TRY;
+                return hasRetried ? Outcome.Moment.AFTER_RETRY : Outcome.Moment.FIRST_TRY;
             }
         }
 
@@ -430,34 +517,34 @@ public class ResilientProducer implements Callable<Integer> {
             } catch (InterruptedException | InterruptException e) {
                 // The flag is cleared, because the summary and the end of the ledger still have to be written.
                 Thread.interrupted();
-                lanes.forEach(lane -> lane.abandonAfter(INTERRUPT_GRACE.dividedBy(pace.producers)));
+                lanes.forEach(lane -> lane.abandonAfter(INTERRUPT_GRACE.dividedBy(pace.producers())));
             }
         }
 
         /** The producers take turns. After each sleep, all records that have become due are sent. */
         private void sendOnSchedule() throws InterruptedException {
             long startNanos = System.nanoTime();
-            long limitNanos = pace.duration.toNanos();
+            long limitNanos = pace.duration().toNanos();
             BooleanSupplier isOver = () -> stopping.getCount() == 0 || System.nanoTime() - startNanos >= limitNanos;
 
             // A pause shifts the schedule, because a burst after it would look like a slow cluster.
             long pausedNanos = 0;
-            while (records < pace.count) {
+            while (records < pace.count()) {
                 pausedNanos += awaitListener(isOver);
-                long dueNanos = pausedNanos + (long) (records * 1e9 / pace.recordsPerSecond);
+                long dueNanos = pausedNanos + (long) (records * 1e9 / pace.recordsPerSecond());
                 long elapsedNanos = System.nanoTime() - startNanos;
                 long sleepNanos = Math.min(dueNanos, limitNanos) - elapsedNanos;
                 if (sleepNanos > 0) {
                     stopping.await(Math.max(sleepNanos, MIN_SLEEP_NANOS), NANOSECONDS);
                 }
 
-                Lane lane = lanes.get((int) (records % pace.producers));
+                Lane lane = lanes.get((int) (records % pace.producers()));
                 boolean isLate = Math.max(dueNanos, elapsedNanos) >= limitNanos;
                 if (isLate || stopping.getCount() == 0 || isResilient && !lane.awaitRoom(isOver)) {
                     return;
                 }
 
-                Attempt attempt = begin(new Attempt(lane, records / pace.producers + 1, null));
+                Attempt attempt = begin(new Attempt(lane, records / pace.producers() + 1, null));
                 records++;
                 if (isResilient) {
                     lane.queue.execute(() -> sendOnce(attempt));
@@ -470,7 +557,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** A run with a count has to end, even if no attempt ever succeeds. */
         private boolean isGivenUp(Attempt first) {
             Duration limit = Collections.max(List.of(maxDeliveryTime, clients.timeout()));
-            return pace.count < Long.MAX_VALUE && nowUs() - first.sentUs > MICROSECONDS.convert(limit);
+            return pace.count() < Long.MAX_VALUE && nowUs() - first.sentUs > MICROSECONDS.convert(limit);
         }
 
         /** Pauses while the output is behind, and returns the nanoseconds that this took. */
@@ -506,7 +593,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** This is the naive loop. Don't copy it: a timeout doesn't cancel the send, so it creates duplicates. */
         private void resendUntilAcknowledged(Attempt first, BooleanSupplier isOver) throws InterruptedException {
-            long timeoutMs = settings.delivery.sendTimeout.toMillis();
+            long timeoutMs = settings.delivery().sendTimeout().toMillis();
             for (Attempt attempt = first; ; attempt = begin(new Attempt(first.lane, first.seq, attempt))) {
                 try {
                     attempt.send().get(timeoutMs, MILLISECONDS);
@@ -518,7 +605,7 @@ public class ResilientProducer implements Callable<Integer> {
                     listener.onResult(attempt.result(Outcome.INDETERMINATE, NO_OFFSET, timeout));
                 }
 
-                if (isOver.getAsBoolean() || stopping.await((long) (1e9 / pace.recordsPerSecond), NANOSECONDS)) {
+                if (isOver.getAsBoolean() || stopping.await((long) (1e9 / pace.recordsPerSecond()), NANOSECONDS)) {
                     return;
                 }
             }
@@ -530,54 +617,57 @@ public class ResilientProducer implements Callable<Integer> {
             return attempt;
         }
 
-        private void settle(Attempt attempt, Result result) throws IOException {
-            long atUs = attempt.sentUs + result.latencyUs;
-            List<Gap> endedGaps = List.of();
+        private void settle(Attempt attempt, SendResult result) throws IOException {
+            long atUs = attempt.sentUs + result.latencyUs();
+            List<Gaps.Gap> endedGaps = List.of();
             synchronized (this) {
                 if (!pending.remove(attempt)) {
                     return;
                 }
-                attempt.lane.outcomes[result.outcome.ordinal()]++;
-                errors += result.error == null ? 0 : 1;
-                if (settings.ledger.isPresent()) {
+                attempt.lane.outcomes[result.outcome().ordinal()]++;
+                errors += result.error() == null ? 0 : 1;
+                if (settings.ledger().isPresent()) {
                     ledger.addResult(attempt.lane.number, result, atUs);
                 }
 
-                if (result.outcome == Outcome.ACKNOWLEDGED) {
+                if (result.outcome() == Outcome.ACKNOWLEDGED) {
                     duplicates += attempt.first.isStored ? 1 : 0;
                     attempt.first.isStored = true;
-                    lastAcknowledgedSendNanos.put(result.partition, attempt.sentUs * 1000 - epochNanos);
-                    stalls.acknowledged(result.partition, atUs);
-                    endedGaps = gaps.acknowledged(result.partition, atUs);
+                    lastAcknowledgedSendNanos.put(result.partition(), attempt.sentUs * 1000 - epochNanos);
+                    stalls.acknowledged(result.partition(), atUs);
+                    endedGaps = gaps.acknowledged(result.partition(), atUs);
                 } else {
-                    gaps.unresolved(result.partition);
+                    gaps.unresolved(result.partition());
                 }
                 notifyAll();
             }
 
             listener.onResult(result);
-            for (Gap gap : endedGaps) {
-                listener.onGap(gap, Phase.ENDED);
+            for (Gaps.Gap gap : endedGaps) {
+                listener.onGap(gap, Stall.Phase.ENDED);
             }
         }
 
         private void connect() throws Exception {
-            TopicStart start = TopicStart.fetch(clients, settings.topic);
-            partitions = start.offsets.size();
+            TopicStart start = TopicStart.fetch(clients, settings.topic());
+            partitions = start.offsets().size();
 
             // Each send() blocks only briefly, and is repeated until the record is too old.
-            Properties config = (Properties) effective.properties.clone();
-            long blockMs = isResilient ? MAX_BLOCK_MS : settings.delivery.sendTimeout.toMillis();
+            Properties config = (Properties) effective.properties().clone();
+            long blockMs = isResilient
+                    ? MAX_BLOCK_MS
+                    : settings.delivery().sendTimeout().toMillis();
             config.putIfAbsent("max.block.ms", String.valueOf(blockMs));
 
-            for (int number = 1; number <= pace.producers; number++) {
-                String id = settings.identity.producerId + (pace.producers == 1 ? "" : "-" + number);
+            for (int number = 1; number <= pace.producers(); number++) {
+                String id = settings.identity().producerId() + (pace.producers() == 1 ? "" : "-" + number);
                 lanes.add(new Lane(number, id, Clients.create(this::newProducer, config)));
             }
 
-            if (settings.ledger.isPresent()) {
+            if (settings.ledger().isPresent()) {
                 ledger.addHeaders(lanes, settings, effective, start);
-                ledger.open(settings.ledger.get(), settings.identity.runId).ifPresent(listener::onLedgerRenamed);
+                ledger.open(settings.ledger().get(), settings.identity().runId())
+                        .ifPresent(listener::onLedgerRenamed);
             }
         }
 
@@ -590,7 +680,7 @@ public class ResilientProducer implements Callable<Integer> {
             try {
                 while (!ended.await(PARTITION_CHECK_INTERVAL_MS, MILLISECONDS)) {
                     int known = lanes.stream()
-                            .mapToInt(lane -> lane.knownPartitions(settings.topic))
+                            .mapToInt(lane -> lane.knownPartitions(settings.topic()))
                             .min()
                             .orElse(0);
                     if (known > partitions) {
@@ -609,7 +699,9 @@ public class ResilientProducer implements Callable<Integer> {
         private synchronized void abandonIfHopeless() {
             boolean hasOnlyErrors =
                     acknowledged() == 0 && errors == count(Outcome.FAILED) + count(Outcome.INDETERMINATE);
-            if (pace.count < Long.MAX_VALUE && hasOnlyErrors && backlog().oldest.compareTo(maxDeliveryTime) > 0) {
+            if (pace.count() < Long.MAX_VALUE
+                    && hasOnlyErrors
+                    && backlog().oldest.compareTo(maxDeliveryTime) > 0) {
                 isAbandoned = true;
                 stop();
             }
@@ -618,7 +710,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** Kafka never removes a partition, so a topic with fewer of them is a new one. */
         private Optional<String> findInClients(int knownPartitions) {
             if (knownPartitions > 0 && knownPartitions < partitions) {
-                return Optional.of("Topic " + settings.topic + " has " + countOf(knownPartitions, "partition")
+                return Optional.of("Topic " + settings.topic() + " has " + Phrases.countOf(knownPartitions, "partition")
                         + " instead of " + partitions + ", so it was probably deleted and created again.");
             }
             return lanes.stream()
@@ -628,12 +720,12 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Writes the ledger and reports progress on its own thread, so that the network threads never wait. */
         private void monitor() {
-            boolean detectsStalls = isResilient && !effective.acks.equals("0");
+            boolean detectsStalls = isResilient && !effective.acks().equals("0");
             try {
                 boolean isLast;
                 do {
                     isLast = ended.await(TICK_MS, MILLISECONDS);
-                    if (settings.ledger.isPresent()) {
+                    if (settings.ledger().isPresent()) {
                         ledger.write();
                     }
                     if (detectsStalls) {
@@ -650,24 +742,24 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** A stall can't begin after the run, because the client has stopped trying. */
         private synchronized Optional<Stall> pollStalls() {
-            return stalls.poll(nowUs()).filter(stall -> stall.phase == Phase.ENDED || ended.getCount() > 0);
+            return stalls.poll(nowUs()).filter(stall -> stall.phase() == Stall.Phase.ENDED || ended.getCount() > 0);
         }
 
         /** The producers are closed, so a pending attempt gets no response. One that was never sent has failed. */
-        private Summary finish() throws IOException {
+        private SendSummary finish() throws IOException {
             String reason = "unresolved at exit";
             for (Attempt attempt : pending) {
                 boolean wasSent = attempt.sendingThread != null;
                 attempt.resolve(NO_OFFSET, wasSent ? new KafkaException(reason) : new TimeoutException(reason));
             }
-            gaps.end(nowUs()).forEach(gap -> listener.onGap(gap, Phase.ONGOING));
-            if (settings.ledger.isPresent()) {
+            gaps.end(nowUs()).forEach(gap -> listener.onGap(gap, Stall.Phase.ONGOING));
+            if (settings.ledger().isPresent()) {
                 ledger.addEnds(lanes);
             }
 
             long failed = count(Outcome.FAILED);
             long indeterminate = count(Outcome.INDETERMINATE);
-            return new Summary(records, acknowledged(), failed, indeterminate, errors, duplicates, gaps.longest());
+            return new SendSummary(records, acknowledged(), failed, indeterminate, errors, duplicates, gaps.longest());
         }
 
         private void fail(Throwable e) {
@@ -696,8 +788,8 @@ public class ResilientProducer implements Callable<Integer> {
             return count(Outcome.ACKNOWLEDGED);
         }
 
-        public synchronized Optional<Gap> longestGap() {
-            return Optional.ofNullable(gaps.longest.get(Gap.WHOLE_TOPIC));
+        public synchronized Optional<Gaps.Gap> longestGap() {
+            return Optional.ofNullable(gaps.longest.get(Gaps.Gap.WHOLE_TOPIC));
         }
 
         /** This takes no lock, so a listener may call it. */
@@ -725,10 +817,15 @@ public class ResilientProducer implements Callable<Integer> {
         public static boolean isLater(Long sentNanos, long nanos) {
             return sentNanos != null && sentNanos - nanos > 0;
         }
+
+        /** The number of records that have no outcome yet, and the age of the oldest one. */
+        public record Backlog(int messages, Duration oldest) {
+            public static final Backlog NONE = new Backlog(0, Duration.ZERO);
+        }
     }
 
     /** One producer with its own thread. If it knows no broker, send() blocks, but the schedule must continue. */
-    private static final class Lane {
+    static final class Lane {
         private static final int MAX_QUEUED_RECORDS = 10_000;
         private static final long POLL_INTERVAL_MS = 100;
 
@@ -786,7 +883,7 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /** Tells a check where to start reading. The ID reveals whether the topic has been recreated since. */
-    private record TopicStart(String id, List<Long> offsets) {
+    record TopicStart(String id, List<Long> offsets) {
         /** An offline partition must not keep the producer from starting for all of --timeout. */
         private static final int OFFSETS_TIMEOUT_MS = 5_000;
 
@@ -833,23 +930,23 @@ public class ResilientProducer implements Callable<Integer> {
                 throw e;
             }
         }
+
+        /** A broker's own message doesn't name the permission, and doesn't always name the topic. */
+        static String missingPermission(String topic) {
+            return "the principal needs WRITE on topic " + topic + ".";
+        }
     }
 
-    /** A broker's own message doesn't name the permission, and doesn't always name the topic. */
-    private static String missingPermission(String topic) {
-        return "the principal needs WRITE on topic " + topic + ".";
-    }
-
-    /** Results and gaps arrive on the producers' network threads, so their methods must not block. */
-    public interface Listener {
+    /** Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not block. */
+    public interface SendListener {
         default void onLedgerRenamed(Path unfinishedLedger) {}
 
-        default void onStart(EffectiveSettings effective) {}
+        default void onStart(SendSettings.EffectiveSettings effective) {}
 
         /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
-        default void onResult(Result result) {}
+        default void onResult(SendResult result) {}
 
-        default void onGap(Gap gap, Phase phase) {}
+        default void onGap(Gaps.Gap gap, Stall.Phase phase) {}
 
         /** An ongoing stall is reported again whenever a further partition joins it. */
         default void onStall(Stall stall) {}
@@ -869,31 +966,12 @@ public class ResilientProducer implements Callable<Integer> {
             return true;
         }
 
-        default void onEnd(Summary summary) throws Exception {}
+        default void onEnd(SendSummary summary) throws Exception {}
     }
 
-    public enum Mode {
-        RESILIENT,
-        NAIVE;
+    // ---- The engine: results ----
 
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /** The first two parts of each record's key. */
-    public record Identity(String runId, String producerId) {
-        public static String newRunId() {
-            return Output.timestamp(Instant.now()).replaceAll("[^0-9T]", "");
-        }
-
-        public static String newProducerId() {
-            return "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
-        }
-    }
-
-    /** A failed record certainly wasn't written, but an indeterminate one may have been. */
+    /** What is known about an attempt to send a record. A failed record certainly wasn't written, but an indeterminate one may have been. */
     public enum Outcome {
         ACKNOWLEDGED,
         FAILED,
@@ -920,24 +998,17 @@ public class ResilientProducer implements Callable<Integer> {
                     || error instanceof InterruptException;
             return isRejection && moment == Moment.INSIDE_SEND ? FAILED : INDETERMINATE;
         }
-    }
 
-    /** When the client reported an error. */
-    enum Moment {
-        INSIDE_SEND,
-        FIRST_TRY,
-        AFTER_RETRY
+        /** When the client reported an error. */
+        enum Moment {
+            INSIDE_SEND,
+            FIRST_TRY,
+            AFTER_RETRY
+        }
     }
-
-    public enum Phase {
-        ONGOING,
-        ENDED
-    }
-
-    private static final long NO_OFFSET = -1;
 
     /** The end of one attempt. The error is null if the client reported success. */
-    public record Result(
+    public record SendResult(
             String producer,
             long seq,
             int attempt,
@@ -951,39 +1022,26 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** A period without acknowledgements. */
-    public record Gap(int partition, Instant from, Duration length) {
-        static final int WHOLE_TOPIC = -1;
-    }
-
-    /** The gaps exclude the part of a wait that precedes the producer's first acknowledgement. */
-    public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {}
-
-    /** The number of records that have no outcome yet, and the age of the oldest one. */
-    public record Backlog(int messages, Duration oldest) {
-        public static final Backlog NONE = new Backlog(0, Duration.ZERO);
-    }
-
-    /** A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
-    public record Summary(
+    /** The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
+    public record SendSummary(
             long messages,
             long acknowledged,
             long failed,
             long indeterminate,
             long errors,
             long duplicates,
-            Map<Integer, Gap> gaps) {
+            Map<Integer, Gaps.Gap> gaps) {
         /** Returns the number of attempts. */
         public long sent() {
             return acknowledged + failed + indeterminate;
         }
 
-        public Gap longestGap() {
-            return gaps.get(Gap.WHOLE_TOPIC);
+        public Gaps.Gap longestGap() {
+            return gaps.get(Gaps.Gap.WHOLE_TOPIC);
         }
 
-        public List<Gap> partitionGaps() {
-            return gaps.values().stream().filter(gap -> gap.partition >= 0).toList();
+        public List<Gaps.Gap> partitionGaps() {
+            return gaps.values().stream().filter(gap -> gap.partition() >= 0).toList();
         }
     }
 
@@ -992,10 +1050,10 @@ public class ResilientProducer implements Callable<Integer> {
      * partition has a gap only while a record is waiting, because an idle partition isn't an outage.
      */
     public static final class Gaps {
-        private final SortedMap<Integer, Long> waitingSinceUs = new TreeMap<>();
-        private final SortedMap<Integer, Gap> longest = new TreeMap<>();
+        final SortedMap<Integer, Long> waitingSinceUs = new TreeMap<>();
+        final SortedMap<Integer, Gap> longest = new TreeMap<>();
         private final Map<Integer, Integer> inFlight = new HashMap<>();
-        private long firstAckUs;
+        long firstAckUs;
         private long lastAckUs;
 
         public void sent(int partition, long nowUs) {
@@ -1056,6 +1114,20 @@ public class ResilientProducer implements Callable<Integer> {
             longest.merge(partition, gap, (a, b) -> b.length.compareTo(a.length) > 0 ? b : a);
             return gap;
         }
+
+        /** A period without acknowledgements. */
+        public record Gap(int partition, Instant from, Duration length) {
+            static final int WHOLE_TOPIC = -1;
+        }
+    }
+
+    /** A period in which some partitions acknowledge no record. The gaps exclude the part of a wait that precedes the producer's first acknowledgement. */
+    public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {
+
+        public enum Phase {
+            ONGOING,
+            ENDED
+        }
     }
 
     /** Joins overlapping waits into one stall. It shares the gaps' clock readings, so it agrees with the summary. */
@@ -1104,18 +1176,18 @@ public class ResilientProducer implements Callable<Integer> {
                 isStalled = false;
                 stalledPartitions.clear();
                 Duration excluded = Duration.of(Math.max(0, gaps.firstAckUs - longestFromUs), MICROS);
-                return Optional.of(new Stall(Phase.ENDED, Duration.of(longestUs, MICROS), excluded, partitions));
+                return Optional.of(new Stall(Stall.Phase.ENDED, Duration.of(longestUs, MICROS), excluded, partitions));
             }
 
             Duration wait = Duration.of(nowUs - oldestUs, MICROS);
             return hasSpread
-                    ? Optional.of(new Stall(Phase.ONGOING, wait, Duration.ZERO, partitions))
+                    ? Optional.of(new Stall(Stall.Phase.ONGOING, wait, Duration.ZERO, partitions))
                     : Optional.empty();
         }
     }
 
     /** Collects the ledger's lines in memory, for one thread to write. See docs/reference/file-formats.md. */
-    static final class LedgerWriter implements Closeable {
+    public static final class LedgerWriter implements Closeable {
         /** The whole name is compared, because many logs begin with {"level":. */
         private static final String BEGINNING = "{\"ledger\":";
 
@@ -1126,21 +1198,22 @@ public class ResilientProducer implements Callable<Integer> {
         private OutputStream out = OutputStream.nullOutputStream();
         private Path file;
 
-        private void addHeaders(List<Lane> lanes, Settings settings, EffectiveSettings effective, TopicStart start)
+        void addHeaders(
+                List<Lane> lanes, SendSettings settings, SendSettings.EffectiveSettings effective, TopicStart start)
                 throws IOException {
             for (Lane lane : lanes) {
                 add(JSON.std
                         .composeString()
                         .startObject()
                         .put("ledger", FORMAT_VERSION)
-                        .put("run", settings.identity.runId)
+                        .put("run", settings.identity().runId())
                         .put("producer", lane.id)
-                        .put("topic", settings.topic)
-                        .put("topicId", start.id)
-                        .put("acks", effective.acks)
-                        .put("idempotent", effective.isIdempotent)
-                        .put("mode", settings.delivery.mode.toString())
-                        .putObject("startOffsets", start.offsets)
+                        .put("topic", settings.topic())
+                        .put("topicId", start.id())
+                        .put("acks", effective.acks())
+                        .put("idempotent", effective.isIdempotent())
+                        .put("mode", settings.delivery().mode().toString())
+                        .putObject("startOffsets", start.offsets())
                         .put("ts", Output.timestamp(Instant.now()))
                         .end()
                         .finish());
@@ -1148,29 +1221,30 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Nearly every line is an acknowledged first attempt, which has a short form that is cheap to build. */
-        private void addResult(int by, Result result, long atUs) throws IOException {
-            if (result.outcome == Outcome.ACKNOWLEDGED && result.attempt == 1) {
-                add("{\"seq\":" + result.seq + ",\"partition\":" + result.partition + ",\"offset\":" + result.offset
-                        + ",\"at\":" + atUs + ",\"latencyUs\":" + result.latencyUs
+        void addResult(int by, SendResult result, long atUs) throws IOException {
+            if (result.outcome() == Outcome.ACKNOWLEDGED && result.attempt() == 1) {
+                add("{\"seq\":" + result.seq() + ",\"partition\":" + result.partition() + ",\"offset\":"
+                        + result.offset()
+                        + ",\"at\":" + atUs + ",\"latencyUs\":" + result.latencyUs()
                         + (by == 1 ? "}" : ",\"by\":" + by + "}"));
                 return;
             }
 
-            Exception error = result.error;
+            Exception error = result.error();
             Map<String, Object> line = new LinkedHashMap<>();
-            line.put("seq", result.seq);
-            line.put("attempt", result.attempt);
-            line.put("outcome", result.outcome.label);
-            line.put("partition", result.partition);
+            line.put("seq", result.seq());
+            line.put("attempt", result.attempt());
+            line.put("outcome", result.outcome().label);
+            line.put("partition", result.partition());
             line.put("offset", result.offsetOrNull());
             line.put("at", atUs);
-            line.put("latencyUs", result.latencyUs);
+            line.put("latencyUs", result.latencyUs());
             line.put("by", by);
             line.put("error", error == null ? null : error.getClass().getSimpleName() + ": " + error.getMessage());
             add(JSON.std.asString(line));
         }
 
-        private void addEnds(List<Lane> lanes) throws IOException {
+        void addEnds(List<Lane> lanes) throws IOException {
             for (Lane lane : lanes) {
                 var line = JSON.std.composeString().startObject().put("end", true);
                 line.put("by", lane.number)
@@ -1231,7 +1305,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        static boolean isUnended(Path file) throws IOException {
+        public static boolean isUnended(Path file) throws IOException {
             if (!Files.exists(file) || Files.size(file) == 0) {
                 return false;
             }
@@ -1251,107 +1325,18 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    // ---- From the options to the settings ----
-
-    Settings settings() {
-        if (rate <= 0 || producers < 1) {
-            throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
-        }
-        if (count < 0) {
-            throw new Exit(USAGE, "--count must not be negative. To send without a limit, leave it out.");
-        }
-        if (Stream.of(ledger.runId, ledger.producerId).anyMatch(id -> id.isEmpty() || id.contains("/"))) {
-            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
-        }
-
-        var pace = new Pace(rate, count, duration, producers);
-        var overrides = ClientHints.parse(producer.commandProperties);
-        var delivery = new Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
-        var identity = new Identity(ledger.runId, ledger.producerId);
-        var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
-        return new Settings(topic, pace, delivery, identity, ledgerFile);
-    }
-
-    private Clients connect(Delivery delivery) {
-        Consumer<String> warnings = output::say;
-        Clients clients = connection.resolve(warnings);
-        ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides), warnings);
-
-        warnAboutSurprises(clients, delivery);
-
-        // The admin client must reach the same cluster as the producer.
-        Map<String, String> reach = new HashMap<>(delivery.overrides);
-        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
-        Clients effective = connection.clientsFor(clients.propertiesWith(reach));
-        if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
-            output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());
-        }
-        connection.announceCluster(warnings);
-        return effective;
-    }
-
-    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-    private void warnAboutSurprises(Clients clients, Delivery delivery) {
-        EffectiveSettings effective = delivery.resolve(clients);
-        var used = new TreeMap<>(
-                Map.of("acks", effective.acks, "enable.idempotence", String.valueOf(effective.isIdempotent)));
-        used.keySet().removeAll(delivery.overrides.keySet());
-        used.forEach((name, value) -> {
-            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-                output.say(
-                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
-                                + " --command-property.",
-                        name, value);
-            }
-        });
-
-        if (delivery.mode == Mode.RESILIENT
-                && effective.acks.equals("all")
-                && "false".equals(used.get("enable.idempotence"))) {
-            output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
-        }
-    }
-
     // ---- The output ----
 
-    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
-    record ProducerEvent(
-            String state, String producer, String topic, Long acknowledged, Long failed, Long indeterminate) {}
-
-    record AckEvent(
-            long seq,
-            int attempt,
-            String outcome,
-            String topic,
-            int partition,
-            long offset,
-            long latencyUs,
-            String producer) {}
-
-    record SendErrorEvent(
-            long seq,
-            int attempt,
-            String outcome,
-            String topic,
-            int partition,
-            Long offset,
-            long latencyUs,
-            String producer,
-            String error,
-            String message) {}
-
-    record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
-
     /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
-    public static class Events implements Listener {
+    public static class SendEvents implements SendListener {
         private static final long MIN_STALL_MS = 1_000;
         private static final int MIN_STALL_RECORDS = 3;
 
-        private final Settings settings;
+        private final SendSettings settings;
         private final EventSink sink;
         private final OutputQueue queue = new OutputQueue();
 
-        public Events(Settings settings, EventSink sink) {
+        public SendEvents(SendSettings settings, EventSink sink) {
             this.settings = settings;
             this.sink = sink;
         }
@@ -1368,37 +1353,49 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onStart(EffectiveSettings effective) {
+        public void onStart(SendSettings.EffectiveSettings effective) {
             sink.emit(
                     "producer",
-                    new ProducerEvent("start", settings.identity.producerId, settings.topic, null, null, null));
+                    new ProducerEvent("start", settings.identity().producerId(), settings.topic(), null, null, null));
         }
 
         @Override
-        public void onResult(Result r) {
-            String topic = settings.topic;
-            String outcome = r.outcome.label;
-            if (r.error != null) {
-                String type = r.error.getClass().getSimpleName();
-                String text = String.valueOf(r.error.getMessage());
+        public void onResult(SendResult r) {
+            String topic = settings.topic();
+            String outcome = r.outcome().label;
+            if (r.error() != null) {
+                String type = r.error().getClass().getSimpleName();
+                String text = String.valueOf(r.error().getMessage());
                 Long offset = r.offsetOrNull();
                 var event = new SendErrorEvent(
-                        r.seq, r.attempt, outcome, topic, r.partition, offset, r.latencyUs, r.producer, type, text);
+                        r.seq(),
+                        r.attempt(),
+                        outcome,
+                        topic,
+                        r.partition(),
+                        offset,
+                        r.latencyUs(),
+                        r.producer(),
+                        type,
+                        text);
                 sink.emit("send-error", event);
-            } else if (r.outcome == Outcome.ACKNOWLEDGED) {
-                var ack =
-                        new AckEvent(r.seq, r.attempt, outcome, topic, r.partition, r.offset, r.latencyUs, r.producer);
+            } else if (r.outcome() == Outcome.ACKNOWLEDGED) {
+                var ack = new AckEvent(
+                        r.seq(), r.attempt(), outcome, topic, r.partition(), r.offset(), r.latencyUs(), r.producer());
                 sink.emit("ack", ack);
             }
         }
 
         /** A gap becomes an event only if it is longer than the schedule explains. */
         @Override
-        public void onGap(Gap gap, Phase phase) {
-            long ms = gap.length.toMillis();
-            if (ms >= MIN_STALL_MS && ms >= MIN_STALL_RECORDS * 1000 / settings.pace.recordsPerSecond) {
-                String from = gap.from.toString();
-                sink.emit("stall", new StallEvent(settings.topic, gap.partition, from, ms, phase == Phase.ENDED));
+        public void onGap(Gaps.Gap gap, Stall.Phase phase) {
+            long ms = gap.length().toMillis();
+            if (ms >= MIN_STALL_MS
+                    && ms >= MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond()) {
+                String from = gap.from().toString();
+                sink.emit(
+                        "stall",
+                        new StallEvent(settings.topic(), gap.partition(), from, ms, phase == Stall.Phase.ENDED));
             }
         }
 
@@ -1408,18 +1405,46 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onEnd(Summary s) throws Exception {
-            String id = settings.identity.producerId;
+        public void onEnd(SendSummary s) throws Exception {
+            String id = settings.identity().producerId();
             sink.emit(
                     "producer",
-                    new ProducerEvent("end", id, settings.topic, s.acknowledged, s.failed, s.indeterminate));
+                    new ProducerEvent("end", id, settings.topic(), s.acknowledged(), s.failed(), s.indeterminate()));
 
             queue.awaitWritten();
         }
+
+        // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
+        record ProducerEvent(
+                String state, String producer, String topic, Long acknowledged, Long failed, Long indeterminate) {}
+
+        record AckEvent(
+                long seq,
+                int attempt,
+                String outcome,
+                String topic,
+                int partition,
+                long offset,
+                long latencyUs,
+                String producer) {}
+
+        record SendErrorEvent(
+                long seq,
+                int attempt,
+                String outcome,
+                String topic,
+                int partition,
+                Long offset,
+                long latencyUs,
+                String producer,
+                String error,
+                String message) {}
+
+        record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
     }
 
     /** Prints the records to stdout, and the notices and the summary to stderr. */
-    final class Report extends Events {
+    static final class SendReport extends SendEvents {
         /** Above this rate, one line per second replaces the lines for the records. */
         private static final int MAX_LINES_PER_SECOND = 1_000;
 
@@ -1429,10 +1454,13 @@ public class ResilientProducer implements Callable<Integer> {
         /** By default, the metadata shows the effect of a dead broker only after nine seconds. */
         private static final long SECOND_LOOK_DELAY_MS = 11_000;
 
-        private final boolean printsEachRecord = !output.json && rate <= MAX_LINES_PER_SECOND;
+        private final Output output;
+        private final SendSettings settings;
+        private final String topic;
+        private final boolean printsEachRecord;
 
         /** Without its partition, a late record looks reordered. Programs rely on the piped lines, though. */
-        private final boolean showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
+        private final boolean showsPartition;
 
         private Clients clients;
         private volatile Optional<String> clientFinding = Optional.empty();
@@ -1444,7 +1472,7 @@ public class ResilientProducer implements Callable<Integer> {
         private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
         private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
         private CompletableFuture<?> stallNotice = stallCause;
-        private volatile Result lastError;
+        private volatile SendResult lastError;
         private volatile boolean hasOverdueRecord;
         private Reading start;
         private Reading printed;
@@ -1458,9 +1486,14 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** If no event is wanted, the records don't pay for the output's lock. */
-        Report(Clients clients, Settings settings) {
+        SendReport(Output output, Clients clients, SendSettings settings) {
             super(settings, output.json || output.events != null ? output::emit : (type, event) -> {});
+            this.output = output;
             this.clients = clients;
+            this.settings = settings;
+            topic = settings.topic();
+            printsEachRecord = !output.json && settings.pace().recordsPerSecond() <= MAX_LINES_PER_SECOND;
+            showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
             output.writer = this::writeLater;
         }
 
@@ -1474,47 +1507,49 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onEnd(Summary summary) throws Exception {
+        public void onEnd(SendSummary summary) throws Exception {
             sendingSeconds = start.ageSeconds();
-            printTotal(summary.acknowledged);
+            printTotal(summary.acknowledged());
             super.onEnd(summary);
         }
 
         @Override
         public void onLedgerRenamed(Path unfinishedLedger) {
-            output.say("The existing ledger " + ledger.file + " is incomplete, because its producer was killed or is"
-                    + " still running. The file was renamed to " + unfinishedLedger + ".");
+            output.say("The existing ledger " + settings.ledger().orElseThrow()
+                    + " is incomplete, because its producer was killed or is"
+                    + " still running. The file was renamed to "
+                    + unfinishedLedger + ".");
         }
 
         @Override
-        public void onStart(EffectiveSettings effective) {
+        public void onStart(SendSettings.EffectiveSettings effective) {
             super.onStart(effective);
-            clients = new Clients(effective.properties, clients.timeout(), clients.clusterName());
-            maxDeliveryUs = MICROSECONDS.convert(ClientHints.maxDeliveryTime(effective.properties));
+            clients = new Clients(effective.properties(), clients.timeout(), clients.clusterName());
+            maxDeliveryUs = MICROSECONDS.convert(ClientHints.maxDeliveryTime(effective.properties()));
             start = new Reading(0, System.nanoTime());
 
             printed = start;
-            if (effective.acks.equals("0")) {
+            if (effective.acks().equals("0")) {
                 output.say(
                         "With acks=0, the brokers don't acknowledge records, so every record counts as indeterminate.");
             }
         }
 
         @Override
-        public void onResult(Result result) {
+        public void onResult(SendResult result) {
             super.onResult(result);
-            if (result.error != null) {
+            if (result.error() != null) {
                 lastError = result;
-                if (result.latencyUs >= maxDeliveryUs) {
+                if (result.latencyUs() >= maxDeliveryUs) {
                     hasOverdueRecord = true;
                 }
             }
 
             if (printsEachRecord) {
-                String id = result.seq
-                        + (producers == 1 ? "" : " of " + result.producer)
-                        + (showsPartition ? " (partition " + result.partition + ")" : "");
-                String error = result.error == null ? null : Output.printable(explain(result));
+                String id = result.seq()
+                        + (settings.pace().producers() == 1 ? "" : " of " + result.producer())
+                        + (showsPartition ? " (partition " + result.partition() + ")" : "");
+                String error = result.error() == null ? null : Output.printable(explain(result));
                 writeLater(
                         () -> output.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + error));
             }
@@ -1545,7 +1580,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         @Override
         public void onStall(Stall stall) {
-            if (stall.phase == Phase.ENDED) {
+            if (stall.phase() == Stall.Phase.ENDED) {
                 reportEnd(stall);
                 currentStall = null;
                 return;
@@ -1554,7 +1589,7 @@ public class ResilientProducer implements Callable<Integer> {
             boolean isNew = currentStall == null;
             currentStall = stall;
             if (isNew) {
-                prepareNotice(stall.longestWait);
+                prepareNotice(stall.longestWait());
             }
         }
 
@@ -1593,17 +1628,17 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private String namesOf(Stall stall) {
-            String numbers = Phrases.firstOf(stall.partitions, MAX_LISTED_PARTITIONS);
-            return (stall.partitions.size() == 1 ? "partition " : "partitions ") + numbers + " of " + topic;
+            String numbers = Phrases.firstOf(stall.partitions(), MAX_LISTED_PARTITIONS);
+            return (stall.partitions().size() == 1 ? "partition " : "partitions ") + numbers + " of " + topic;
         }
 
         private void reportEnd(Stall stall) {
             flushStallNotice();
-            String wait = seconds(stall.longestWait);
-            String excluded = " The summary excludes the " + seconds(stall.beforeFirstAck)
+            String wait = seconds(stall.longestWait());
+            String excluded = " The summary excludes the " + seconds(stall.beforeFirstAck())
                     + " before the producer's first acknowledgement.";
             output.say("The stall has ended. The longest wait was " + wait + ". It affected " + namesOf(stall) + "."
-                    + (stall.beforeFirstAck.isZero() ? "" : excluded));
+                    + (stall.beforeFirstAck().isZero() ? "" : excluded));
         }
 
         /** If the cause hasn't been found yet, this prints the notice without it. */
@@ -1631,72 +1666,68 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Prints the summary, and fails if every send has failed. */
-        void conclude(Summary summary) {
+        void conclude(SendSummary summary) {
             flushStallNotice();
 
-            boolean hasResent = summary.sent() > summary.messages;
-            String attempts = hasResent ? " (" + countOf(summary.sent(), "attempt") + ")" : "";
-            String sent = countOf(summary.messages, "record") + attempts;
+            boolean hasResent = summary.sent() > summary.messages();
+            String attempts = hasResent ? " (" + Phrases.countOf(summary.sent(), "attempt") + ")" : "";
+            String sent = Phrases.countOf(summary.messages(), "record") + attempts;
             String counts = "Sent %s in %.1f s: %d acknowledged, %d failed, %d indeterminate.";
-            output.say(counts, sent, sendingSeconds, summary.acknowledged, summary.failed, summary.indeterminate);
-            if (hasResent && summary.failed < summary.sent()) {
-                output.say("The acknowledged attempts include " + countOf(summary.duplicates, "duplicate")
+            output.say(counts, sent, sendingSeconds, summary.acknowledged(), summary.failed(), summary.indeterminate());
+            if (hasResent && summary.failed() < summary.sent()) {
+                output.say("The acknowledged attempts include " + Phrases.countOf(summary.duplicates(), "duplicate")
                         + " from resending. Indeterminate attempts and the client's own retries can also create"
                         + " duplicates. With a ledger, check-delivery counts them all.");
             }
 
-            if (!summary.gaps.isEmpty()) {
+            if (!summary.gaps().isEmpty()) {
                 reportLongestStalls(summary);
             }
 
-            if (summary.sent() > 0 && summary.errors == summary.sent()) {
+            if (summary.sent() > 0 && summary.errors() == summary.sent()) {
                 String cause = isTimeout(lastError) ? ". " + findCause() : "";
                 throw new Exit(ALL_FAILED, "Every send failed: " + explain(lastError) + cause);
             }
         }
 
-        private void reportLongestStalls(Summary summary) {
-            List<Gap> gaps = new ArrayList<>(summary.partitionGaps());
+        private void reportLongestStalls(SendSummary summary) {
+            List<Gaps.Gap> gaps = new ArrayList<>(summary.partitionGaps());
             if (gaps.size() > MAX_LISTED_PARTITIONS) {
-                gaps.sort(Comparator.comparing(Gap::length).reversed());
+                gaps.sort(Comparator.comparing(Gaps.Gap::length).reversed());
             }
             List<String> stalls = gaps.stream()
-                    .map(gap -> gap.partition + ": " + seconds(gap.length))
+                    .map(gap -> gap.partition() + ": " + seconds(gap.length()))
                     .toList();
 
-            Gap whole = summary.longestGap();
-            output.say("The longest time without an acknowledgement from any partition was " + seconds(whole.length)
+            Gaps.Gap whole = summary.longestGap();
+            output.say("The longest time without an acknowledgement from any partition was " + seconds(whole.length())
                     + ", starting at "
-                    + whole.from + ". Longest stall per partition (excluding the wait for the producer's first"
+                    + whole.from() + ". Longest stall per partition (excluding the wait for the producer's first"
                     + " acknowledgement): " + Phrases.firstOf(stalls, MAX_LISTED_PARTITIONS) + ".");
         }
 
         /** A full buffer is a TimeoutException too. A record that outlasts every timeout is aborted instead. */
-        private boolean isTimeout(Result result) {
-            return result.error instanceof TimeoutException
-                    || (hasOverdueRecord && result.error.getClass() == KafkaException.class);
+        private boolean isTimeout(SendResult result) {
+            return result.error() instanceof TimeoutException
+                    || (hasOverdueRecord && result.error().getClass() == KafkaException.class);
         }
 
-        private String explain(Result result) {
-            Exception error = result.error;
+        private String explain(SendResult result) {
+            Exception error = result.error();
             if (isTimeout(result)) {
-                return String.format(Locale.ROOT, "no acknowledgement for %.1f s", result.latencyUs / 1e6);
+                return String.format(Locale.ROOT, "no acknowledgement for %.1f s", result.latencyUs() / 1e6);
             }
             boolean isDenied =
                     error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
-            return isDenied ? missingPermission(topic) : error.getMessage();
+            return isDenied ? TopicStart.missingPermission(topic) : error.getMessage();
+        }
+
+        private static String seconds(Duration length) {
+            return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
         }
     }
 
-    private static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    private static String seconds(Duration length) {
-        return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
-    }
-
-    // ---- Kafka's rules: './jbang format' copies them from scripts/lib/core/kafka. ----
+    // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /** Gives each value of the producer's acks setting one spelling. In Kafka, -1 means the same as "all". */
     public static final class Acks implements CommandLine.ITypeConverter<String> {
@@ -2133,7 +2164,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    // ---- Shared code: './jbang format' copies the rest from scripts/lib/core. ----
+    // ---- Shared code, from the rest of scripts/lib/core ----
 
     public static final int OK = 0;
     public static final int FAILED = 1;
@@ -2144,18 +2175,12 @@ public class ResilientProducer implements Callable<Integer> {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements IntSupplier {
+    public static class Exit extends RuntimeException {
         public final int code;
 
         public Exit(int code, String message) {
             super(message);
             this.code = code;
-        }
-
-        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
-        @Override
-        public int getAsInt() {
-            return code;
         }
     }
 
@@ -2179,7 +2204,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        List<String> read(String argument) {
+        protected List<String> read(String argument) {
             try {
                 byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
@@ -2706,7 +2731,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Kerberos behind a DNS alias needs the canonical names, if the user has asked for them. */
-        static List<Node> bootstrapNodes(Clients clients) {
+        public static List<Node> bootstrapNodes(Clients clients) {
             List<Node> typed = Endpoint.parse(clients.addresses());
             String lookup =
                     clients.properties().getProperty("client.dns.lookup", "").strip();
@@ -2985,7 +3010,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Kafka's response begins with its size, whose first byte is 0. */
-        static boolean respondsInPlaintext(Node node) {
+        public static boolean respondsInPlaintext(Node node) {
             return firstResponseByte(node) == 0;
         }
 
@@ -3056,8 +3081,8 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** The name of the cluster appears in the message if the connection to it has failed. */
         public static Exit toExit(Throwable e, String cluster) {
-            if (e instanceof IntSupplier exit) {
-                return new Exit(exit.getAsInt(), e.getMessage());
+            if (e instanceof Exit exit) {
+                return exit;
             } else if (e instanceof InterruptedException) {
                 return new Exit(INTERRUPTED, "Interrupted.");
             } else if (e instanceof SslAuthenticationException) {
@@ -4022,7 +4047,7 @@ public class ResilientProducer implements Callable<Integer> {
         public Executor writer = Runnable::run;
 
         /** Makes the commands that a message suggests work for this user, and reach the same cluster. */
-        UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
+        public UnaryOperator<String> adaptAdvice = Invocation::adaptCommands;
 
         // A command may replace out and err with writers that draw a progress bar.
         PrintWriter originalOut;
@@ -4167,12 +4192,17 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Builds the parts of messages that must stay short, however large the cluster is. */
+    /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
-        /** Returns a phrase such as "a, b, c and 7 more". */
+        /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+
+        /** Returns a phrase such as "1 record" or "2 records". */
+        public static String countOf(long count, String noun) {
+            return count + " " + noun + (count == 1 ? "" : "s");
         }
     }
 
@@ -4279,10 +4309,10 @@ public class ResilientProducer implements Callable<Integer> {
         private Supplier<Duration> cleanupTimeout = () -> CLEANUP_TIMEOUT;
         private List<String> expanded = List.of();
 
-        ArgumentExpander expander = new ArgumentExpander();
+        public ArgumentExpander expander = new ArgumentExpander();
 
         /** Finds the secrets in the arguments. A command that runs the user's programs needs a more thorough finder. */
-        BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
+        public BiConsumer<List<String>, List<CommandLine.Model.ArgSpec>> secretFinder;
 
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;

@@ -61,6 +61,7 @@ import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.steps.resilientproducer.LedgerWriter;
 
 /**
  * Runs a proxy between a client and its cluster, records acknowledgements and commits in a ledger, and then compares
@@ -284,7 +285,7 @@ public class Witness implements Callable<Integer> {
 
     /** Renames an existing ledger that lacks its end line, because it is the only evidence from a killed run. */
     private void backUpIfUnfinished(Path file) throws IOException {
-        if (!isWitnessLedger(file) || !ResilientProducer.LedgerWriter.isUnended(file)) {
+        if (!isWitnessLedger(file) || !LedgerWriter.isUnended(file)) {
             return;
         }
 

@@ -21,7 +21,6 @@
 //SOURCES ../lib/core/cli/SecretValue.java
 //SOURCES ../lib/core/cli/Secrets.java
 //SOURCES ../lib/core/cli/ShellWords.java
-//SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/WindowsAcl.java

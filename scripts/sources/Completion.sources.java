@@ -39,6 +39,7 @@
 //SOURCES ../PerfTest.java
 //SOURCES ../PowerOff.java
 //SOURCES ../ProbeCluster.java
+//SOURCES ../ResilientProducer.java
 //SOURCES ../WatchIsr.java
 //SOURCES ../WatchLeaders.java
 //SOURCES ../Witness.java

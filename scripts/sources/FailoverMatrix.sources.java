@@ -14,7 +14,6 @@
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
-//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java
 //SOURCES ../lib/experiments/matrix/MatrixAdvice.java
@@ -58,3 +57,4 @@
 //SOURCES ../lib/steps/createtopic/ReadyTopic.java
 //SOURCES ../lib/steps/createtopic/TopicLayout.java
 //SOURCES ../lib/steps/killnode/AccessOptions.java
+//SOURCES ../lib/steps/resilientproducer/SendEvents.java

@@ -42,7 +42,6 @@
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/RegexConverter.java
-//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java
@@ -116,6 +115,7 @@
 //SOURCES ../lib/steps/perftest/Sizes.java
 //SOURCES ../lib/steps/perftest/Tally.java
 //SOURCES ../lib/steps/perftest/Usage.java
+//SOURCES ../lib/steps/resilientproducer/SendEvents.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
 //SOURCES ../lib/teaching/mystery/MysteryConsole.java

@@ -2,7 +2,6 @@
 //SOURCES DeliveryCheck.sources.java
 //SOURCES ExperimentCluster.sources.java
 //SOURCES WitnessProxy.sources.java
-//SOURCES ../ResilientProducer.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/reported/IdEncoding.java
 //SOURCES ../lib/checks/reported/LenientText.java
@@ -16,8 +15,10 @@
 //SOURCES ../lib/checks/reported/ReportedRecords.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
+//SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/events/StallEvent.java
+//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
@@ -31,3 +32,15 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/steps/resilientproducer/Gaps.java
+//SOURCES ../lib/steps/resilientproducer/Lane.java
+//SOURCES ../lib/steps/resilientproducer/LedgerWriter.java
+//SOURCES ../lib/steps/resilientproducer/Outcome.java
+//SOURCES ../lib/steps/resilientproducer/SendListener.java
+//SOURCES ../lib/steps/resilientproducer/SendResult.java
+//SOURCES ../lib/steps/resilientproducer/SendSettings.java
+//SOURCES ../lib/steps/resilientproducer/SendSummary.java
+//SOURCES ../lib/steps/resilientproducer/Sender.java
+//SOURCES ../lib/steps/resilientproducer/Stall.java
+//SOURCES ../lib/steps/resilientproducer/StallDetector.java
+//SOURCES ../lib/steps/resilientproducer/TopicStart.java

@@ -3,7 +3,6 @@
 //SOURCES WitnessProxy.sources.java
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES OwnFiles.sources.java
-//SOURCES ../ResilientProducer.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
@@ -27,6 +26,7 @@
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
+//SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
@@ -34,3 +34,9 @@
 //SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Await.java
+//SOURCES ../lib/steps/resilientproducer/Lane.java
+//SOURCES ../lib/steps/resilientproducer/LedgerWriter.java
+//SOURCES ../lib/steps/resilientproducer/Outcome.java
+//SOURCES ../lib/steps/resilientproducer/SendResult.java
+//SOURCES ../lib/steps/resilientproducer/SendSettings.java
+//SOURCES ../lib/steps/resilientproducer/TopicStart.java

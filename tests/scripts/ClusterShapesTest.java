@@ -11,6 +11,9 @@ import org.junit.jupiter.api.*;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.OwnCluster;
 import support.TestCluster;
 
@@ -26,8 +29,8 @@ class ClusterShapesTest {
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
     private Path ledger;
-    private ResilientProducer.Sender producer;
-    private Future<ResilientProducer.Summary> producing;
+    private Sender producer;
+    private Future<SendSummary> producing;
 
     @BeforeAll
     void dedicated() throws Exception {
@@ -66,7 +69,7 @@ class ClusterShapesTest {
     private long stopProducer() throws Exception {
         awaitWrites();
         producer.stop();
-        ResilientProducer.Summary sent = producing.get(1, TimeUnit.MINUTES);
+        SendSummary sent = producing.get(1, TimeUnit.MINUTES);
         assertEquals(List.of(sent.sent(), 0L, 0L), List.of(sent.acknowledged(), sent.failed(), sent.indeterminate()));
         cluster.run(CheckDelivery::run, ledger.toString()).exits(0);
         return sent.longestGap().length().toMillis();

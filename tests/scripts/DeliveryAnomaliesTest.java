@@ -12,6 +12,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.resilientproducer.SendSummary;
 import support.TestCluster;
 
 /** Runs check-delivery on real topics: each planted anomaly is found, and no other. */
@@ -265,7 +266,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
         for (int id : NodeSpec.IDS)
             if (id != survivor)
                 assertEquals(0, TestCluster.killNode("" + id, "--force").code());
-        ResilientProducer.Summary sent = producer(
+        SendSummary sent = producer(
                         "--acks",
                         "1",
                         "--count",

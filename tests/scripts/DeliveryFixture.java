@@ -8,6 +8,9 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.Golden;
 import support.TestCluster;
 
@@ -23,7 +26,7 @@ abstract class DeliveryFixture {
         TestCluster.createTopic(TOPIC, "--if-not-exists");
     }
 
-    ResilientProducer.Sender producer(String... options) {
+    Sender producer(String... options) {
         return TestSenders.quiet(withLedger(options));
     }
 
@@ -45,8 +48,7 @@ abstract class DeliveryFixture {
 
     /** Makes a short run without a fault, as the basis for planted anomalies, and checks that it passes. */
     Map<String, Object> quietRun() throws Exception {
-        ResilientProducer.Summary sent =
-                producer("--count", "80", "--rate", "1000").produce();
+        SendSummary sent = producer("--count", "80", "--rate", "1000").produce();
         assertEquals(List.of(80L, 0L, 0L), List.of(sent.acknowledged(), sent.failed(), sent.indeterminate()));
         Map<String, Object> verdict = check(0);
         assertEquals(

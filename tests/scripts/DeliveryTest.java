@@ -15,6 +15,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.resilientproducer.SendListener;
+import scripts.lib.steps.resilientproducer.SendResult;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
+import scripts.lib.steps.resilientproducer.Stall;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.Golden;
 import support.Terminal;
 import support.TestCluster;
@@ -25,24 +31,24 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
-        List<ResilientProducer.Phase> phases = new CopyOnWriteArrayList<>();
-        var listener = new ResilientProducer.Listener() {
+        List<Stall.Phase> phases = new CopyOnWriteArrayList<>();
+        var listener = new SendListener() {
             @Override
-            public void onStall(ResilientProducer.Stall stall) {
+            public void onStall(Stall stall) {
                 phases.add(stall.phase());
             }
         };
-        ResilientProducer.Sender producer = TestSenders.observed(settings -> listener, withLedger("--rate", "250"));
+        Sender producer = TestSenders.observed(settings -> listener, withLedger("--rate", "250"));
         int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
-            Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
+            Future<SendSummary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 200);
             TestCluster.Run kill = TestCluster.killNode("controller");
             assertEquals(0, kill.code(), kill.toString());
-            TestCluster.await("the end of the stall", () -> phases.contains(ResilientProducer.Phase.ENDED));
+            TestCluster.await("the end of the stall", () -> phases.contains(Stall.Phase.ENDED));
             stopAfterRecovery(producer);
-            ResilientProducer.Summary sent = producing.get();
+            SendSummary sent = producing.get();
             count = (int) sent.messages();
             assertEquals(
                     List.of(sent.messages(), sent.messages(), 0L, 0L, 0L),
@@ -63,7 +69,7 @@ class DeliveryTest extends DeliveryFixture {
     }
 
     /** The producer has no record limit, so that it is still running however late the fault comes. */
-    private static void stopAfterRecovery(ResilientProducer.Sender producer) throws Exception {
+    private static void stopAfterRecovery(Sender producer) throws Exception {
         long faultNanos = System.nanoTime();
         for (int p = 0; p < producer.partitions(); p++) {
             assertTrue(producer.awaitAckAfter(p, faultNanos, TestCluster.PATIENCE), "partition " + p);
@@ -76,13 +82,13 @@ class DeliveryTest extends DeliveryFixture {
     @Order(2)
     void theNaiveProducersDuplicatesAreReportedAndDoNotFail() throws Exception {
         NaiveRun naive = new NaiveRun();
-        ResilientProducer.Sender producer = naive.producer;
+        Sender producer = naive.producer;
         int count;
         long duplicates;
         int id = TestCluster.follower();
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
-            Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
+            Future<SendSummary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 5);
             assertEquals(0, TestCluster.killNode("" + id, "--mode", "pause").code());
             TestCluster.await("a number sent twice", () -> producing.isDone() || naive.hasFailedTwice);
@@ -91,7 +97,7 @@ class DeliveryTest extends DeliveryFixture {
             naive.lastSequence = producer.acknowledged() + 20;
             TestCluster.await("more writes", producing::isDone);
 
-            ResilientProducer.Summary sent = producing.get();
+            SendSummary sent = producing.get();
             count = (int) sent.messages();
             duplicates = sent.duplicates();
             assertTrue(sent.sent() > count, sent.toString());
@@ -108,15 +114,15 @@ class DeliveryTest extends DeliveryFixture {
      * Stops a naive producer at the first acknowledgement of a record, once it has reached the given sequence number.
      * The producer reports that acknowledgement before it starts the next record, so no record is left unacknowledged.
      */
-    private final class NaiveRun implements ResilientProducer.Listener {
-        final ResilientProducer.Sender producer = TestSenders.observed(
+    private final class NaiveRun implements SendListener {
+        final Sender producer = TestSenders.observed(
                 settings -> this, withLedger("--mode", "naive", "--send-timeout", "1s", "--rate", "20"));
         final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
         volatile long lastSequence = Long.MAX_VALUE;
         volatile boolean hasFailedTwice;
 
         @Override
-        public void onResult(ResilientProducer.Result result) {
+        public void onResult(SendResult result) {
             if (result.error() != null && result.attempt() >= 2) {
                 hasFailedTwice = true;
             } else if (result.error() == null && acknowledged.add(result.seq()) && result.seq() >= lastSequence) {
@@ -177,15 +183,15 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(12)
     void fourProducersAt20000ASecondThroughAKillHaveOneLedgerAndNoFalseAlarm() throws Exception {
-        ResilientProducer.Sender producer = producer("--producers", "4", "--rate", "20000");
+        Sender producer = producer("--producers", "4", "--rate", "20000");
         int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
-            Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
+            Future<SendSummary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 20_000);
             assertEquals(0, TestCluster.killNode("" + TestCluster.follower()).code());
             stopAfterRecovery(producer);
-            ResilientProducer.Summary sent = producing.get();
+            SendSummary sent = producing.get();
             count = (int) sent.messages();
             assertEquals(
                     List.of(sent.messages(), sent.messages(), 0L),
@@ -210,7 +216,7 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(12)
     void fourProducersShareACountThatIsNoMultipleOfFour() throws Exception {
-        ResilientProducer.Summary sent = producer("--producers", "4", "--rate", "20000", "--count", "101")
+        SendSummary sent = producer("--producers", "4", "--rate", "20000", "--count", "101")
                 .produce();
 
         assertEquals(List.of(101L, 101L), List.of(sent.messages(), sent.acknowledged()), sent.toString());
@@ -402,7 +408,7 @@ class DeliveryTest extends DeliveryFixture {
     @Order(17)
     void aTopicWithoutALedgerIsCheckedAsFarAsThatGoes() throws Exception {
         TestCluster.createTopic("alone");
-        ResilientProducer.Summary sent = TestSenders.quiet(
+        SendSummary sent = TestSenders.quiet(
                         "--topic",
                         "alone",
                         "--rate",

@@ -22,6 +22,7 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.steps.perftest.Connector;
 import scripts.lib.steps.perftest.RangeLedger;
 import scripts.lib.steps.perftest.TestLoads;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.ChildArchive;
 import support.KnownProducer;
 import support.TestCluster;
@@ -121,12 +122,7 @@ class FullDiskTest {
         assertFull("--hdr-log " + log, () -> TestLoads.measure(connector(), LOAD + " --hdr-log " + log));
         assertFull("--ledger " + load, () -> TestLoads.measure(connector(), LOAD + " --ledger " + load));
         assertFull("--ledger " + group, () -> MemberLedger.begin(group.toFile(), head));
-        assertFull("--ledger " + ledger, () -> {
-            try (var writer = new ResilientProducer.LedgerWriter()) {
-                writer.add("{\"ledger\":2}");
-                writer.open(ledger, "x");
-            }
-        });
+        assertFull("--ledger " + ledger, () -> TestSenders.writeLedger(ledger, List.of("{\"ledger\":2}"), List.of()));
         assertEquals(2, merge.call());
         Files.delete(disk.resolve("fill"));
         assertEquals(before, OursTest.snapshot(disk));
@@ -145,13 +141,12 @@ class FullDiskTest {
         assertTrue(
                 checkers.get("t").incomplete.toString().contains("is unfinished"), "" + checkers.get("t").incomplete);
 
-        try (var writer = new ResilientProducer.LedgerWriter()) {
-            writer.add("{\"ledger\":2,\"run\":\"R\",\"producer\":\"P\",\"topic\":\"t\",\"startOffsets\":[0]}");
-            writer.open(ledger, "x");
-            for (int seq = 1; seq < 3000; seq++)
-                writer.add("{\"seq\":" + seq + ",\"partition\":0,\"offset\":" + seq + ",\"at\":1,\"latencyUs\":1}");
-            assertFull("--ledger " + ledger, writer::write);
-        }
+        String header = "{\"ledger\":2,\"run\":\"R\",\"producer\":\"P\",\"topic\":\"t\",\"startOffsets\":[0]}";
+        List<String> records = LongStream.range(1, 3000)
+                .mapToObj(
+                        seq -> "{\"seq\":" + seq + ",\"partition\":0,\"offset\":" + seq + ",\"at\":1,\"latencyUs\":1}")
+                .toList();
+        assertFull("--ledger " + ledger, () -> TestSenders.writeLedger(ledger, List.of(header), records));
         assertTrue(LedgerReader.read(ledger.toFile()).get(0).truncated.contains("is unfinished"));
 
         Files.delete(log);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.*;
@@ -18,10 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.embedded.OursTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.steps.perftest.RangeLedger;
 import scripts.lib.steps.perftest.ResultFiles;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.TestCluster;
 
 /** Proves that scripts write into no folder, and replace no file, link or pipe, that is not theirs. No cluster. */
@@ -162,24 +165,24 @@ class OursOutputTest {
                 p -> Files.createSymbolicLink(p, OursTest.file(temp.resolve("linked"), "")))) {
             plant.in(begun);
             Map<String, String> before = OursTest.snapshot(temp);
-            var writer = new ResilientProducer.LedgerWriter();
-            assertEquals(Cli.USAGE, assertThrows(ResilientProducer.Exit.class, () -> writer.open(ledger, "x")).code);
+            assertEquals(Cli.USAGE, assertThrows(Exit.class, () -> openLedger(ledger)).code);
             assertEquals(before, OursTest.snapshot(temp));
             Files.delete(begun);
         }
         for (String theirs : List.of("theirs", "{\"level\":\"info\"}\n")) {
             OursTest.file(ledger, theirs);
-            var writer = new ResilientProducer.LedgerWriter();
-            assertEquals(Cli.USAGE, assertThrows(ResilientProducer.Exit.class, () -> writer.open(ledger, "x")).code);
+            assertEquals(Cli.USAGE, assertThrows(Exit.class, () -> openLedger(ledger)).code);
             assertEquals(theirs, Files.readString(ledger));
         }
         assertFalse(Files.exists(begun), "nothing was begun");
         String unended = "{\"ledger\":2}\n";
         Files.writeString(ledger, unended);
-        try (var writer = new ResilientProducer.LedgerWriter()) {
-            assertEquals(unended, Files.readString(writer.open(ledger, "x").orElseThrow()));
-        }
+        assertEquals(unended, Files.readString(openLedger(ledger).orElseThrow()));
         assertTrue(Files.exists(ledger) && !Files.exists(begun));
+    }
+
+    private static Optional<Path> openLedger(Path file) throws Exception {
+        return TestSenders.writeLedger(file, List.of(), List.of());
     }
 
     private static TestCluster.Run load(String option, Path file) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.observer.StallDiagnosis;
 import support.OddCluster;
 import support.PlantedBrokers;
 import support.TestCluster;
@@ -43,8 +44,7 @@ class UnreachableNodeTest {
         try (var secured = new ReachTest.Planted(ReachTest.Kind.SASL)) {
             brokers.portOfThird = OptionalInt.of(secured.server.getLocalPort());
 
-            String stall = ResilientProducer.StallDiagnosis.explain(
-                    brokers.clients(ResilientProducer.Clients::new), List.of("t"), Optional.empty());
+            String stall = StallDiagnosis.explain(brokers.clients(), List.of("t"), Optional.empty());
             assertTrue(stall.contains("rejected at " + secured.address()) && !stall.contains("no response"), stall);
 
             TestCluster.Run watch = run(WatchIsr::run, "--once", "--json").exits(Cli.OK);

@@ -127,7 +127,7 @@ public class TestCluster {
             throws Exception {
         Cli.Common common = Connection.of("watch-isr", quiet(), event -> {}, List.of("-b", addresses));
         var settings = new WatchSettings(topics, true, Duration.ofMillis(100), false);
-        return new Watcher(() -> common.clients(), settings).await(condition, PATIENCE, new Watcher.Listener() {});
+        return new Watcher(common::clients, settings).await(condition, PATIENCE, new Watcher.Listener() {});
     }
 
     /**

@@ -223,7 +223,7 @@ public class ClusterWatch {
 
     private Watcher newWatcher(Cli.Common connection) {
         var settings = new WatchSettings(Set.copyOf(topics), false, ISR_INTERVAL, false, true);
-        return new Watcher(() -> connection.clients(), settings);
+        return new Watcher(connection::clients, settings);
     }
 
     private boolean isReachable() {

@@ -167,7 +167,7 @@ public class Cli extends ExitCodes {
             options.hasDefaults = true;
         }
 
-        /** Returns the exit code and the message for an exception, which may come from a standalone script. */
+        /** Returns the exit code and the message for an exception. */
         public Exit exit(Throwable e) {
             return Failures.toExit(e, options.clusterName());
         }
@@ -229,12 +229,6 @@ public class Cli extends ExitCodes {
         /** Reads the settings again, because an experiment may have started its cluster since the last call. */
         public Clients clients() {
             return options.resolve(this::sayOnce);
-        }
-
-        /** Returns the connection for a standalone script's engine, as in {@code clients(WatchIsr.Clients::new)}. */
-        public <T> T clients(Standalone.ClientsConstructor<T> constructor) {
-            Clients own = clients();
-            return constructor.create(own.properties(), own.timeout(), own.clusterName());
         }
 
         public Admin admin() {

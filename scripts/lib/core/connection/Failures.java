@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.function.IntSupplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.*;
 
@@ -16,8 +15,8 @@ public final class Failures {
 
     /** The name of the cluster appears in the message if the connection to it has failed. */
     public static Exit toExit(Throwable e, String cluster) {
-        if (e instanceof IntSupplier exit) {
-            return new Exit(exit.getAsInt(), e.getMessage());
+        if (e instanceof Exit exit) {
+            return exit;
         } else if (e instanceof InterruptedException) {
             return new Exit(INTERRUPTED, "Interrupted.");
         } else if (e instanceof SslAuthenticationException) {

@@ -1,7 +1,5 @@
 package scripts.lib.core.util;
 
-import java.util.function.IntSupplier;
-
 /** The exit codes. A standalone script gets the members of this class as its own. */
 public class ExitCodes {
     public static final int OK = 0;
@@ -17,18 +15,12 @@ public class ExitCodes {
     public static final int INTERRUPTED = 130;
 
     /** An expected failure. Its message states the problem and the fix. */
-    public static class Exit extends RuntimeException implements IntSupplier {
+    public static class Exit extends RuntimeException {
         public final int code;
 
         public Exit(int code, String message) {
             super(message);
             this.code = code;
-        }
-
-        /** Each script has its own copy of this class, so other code recognizes it by a JDK interface. */
-        @Override
-        public int getAsInt() {
-            return code;
         }
     }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
@@ -27,6 +26,7 @@ import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.workload.UserGroup;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** The last steps of the lab: whether each acknowledged record is there, and whether it was processed. */
 public final class LabChecks {
@@ -129,10 +129,10 @@ public final class LabChecks {
     }
 
     /** Returns what a program did, with what became of its records: it sends some again, which the ledger tells. */
-    private static ResilientProducer.Summary withOutcomes(ResilientProducer.Summary sent, DeliveryVerdict delivery) {
+    private static SendSummary withOutcomes(SendSummary sent, DeliveryVerdict delivery) {
         var records = delivery.ledger();
         long indeterminate = records.landed() + records.absent();
-        return new ResilientProducer.Summary(
+        return new SendSummary(
                 records.acknowledged() + records.failed() + indeterminate,
                 records.acknowledged(),
                 records.failed(),

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine;
-import scripts.ResilientProducer.Backlog;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -16,6 +15,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.ScenarioRun;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.steps.resilientproducer.Sender;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
 import scripts.lib.teaching.mystery.MysteryConsole;
@@ -57,7 +57,8 @@ public final class LabMystery {
     }
 
     /** Injects the fault, shows its effect on the clients, reads the student's answers, and restores the cluster. */
-    public void play(ScenarioRun run, ExperimentCluster cluster, Supplier<Backlog> backlog, InputStream answerInput)
+    public void play(
+            ScenarioRun run, ExperimentCluster cluster, Supplier<Sender.Backlog> backlog, InputStream answerInput)
             throws Exception {
         printIndented(journal.text("mystery.begins"));
         printIndented(journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.options.bootstrapServer));
@@ -110,7 +111,7 @@ public final class LabMystery {
                 : new HiddenFaults(cluster.dataDir().get());
     }
 
-    private void runWhileShowingRates(ScenarioRun run, Supplier<Backlog> backlog) throws Exception {
+    private void runWhileShowingRates(ScenarioRun run, Supplier<Sender.Backlog> backlog) throws Exception {
         try (MysteryRates rates = new MysteryRates(out(), journal.words, backlog)) {
             journal.listen(rates::accept);
             rates.start();

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.*;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import scripts.ResilientProducer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
@@ -22,6 +21,8 @@ import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
 import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
 public final class LabProducer implements Workload, Writing, RequestFault.Proxied {
@@ -46,7 +47,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     ProducingClient client;
 
     /** Receives the producer's summary once it has stopped. */
-    Consumer<ResilientProducer.Summary> onStop = summary -> {};
+    Consumer<SendSummary> onStop = summary -> {};
 
     LabProducer(Rig rig, Config config, Path ledger, ExecutorService background) {
         cluster = rig.cluster();
@@ -118,14 +119,14 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         sayEnd();
         wireFaults.reportHits();
         wireFaults.stop();
-        ResilientProducer.Summary sent = client.stop();
+        SendSummary sent = client.stop();
         wireFaults.evaluate();
         if (config.program == null) {
             journal.say("stop.sent", sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate());
         } else {
             journal.say("program.stopped", sent.acknowledged(), sent.errors());
         }
-        ResilientProducer.Gap gap = sent.longestGap();
+        Gaps.Gap gap = sent.longestGap();
         journal.detail(journal.text("stop.gap", LabJournal.seconds(gap.length()), gap.from()));
         journal.end(journal.text("stop.means"));
         onStop.accept(sent);

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.ResilientProducer;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.analysis.report.Incident;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /**
  * Formats the summary that a terminal shows at the end of a run. It has one line per check, and a bar chart of the
@@ -41,10 +42,10 @@ final class LabSummary {
     }
 
     /** Returns the line that replaces the chart if the output isn't a terminal. */
-    static String describeLongestStall(Messages messages, ResilientProducer.Summary summary) {
+    static String describeLongestStall(Messages messages, SendSummary summary) {
         Duration topicStall = summary.longestGap().length();
         Duration partitionStall = summary.partitionGaps().stream()
-                .map(ResilientProducer.Gap::length)
+                .map(Gaps.Gap::length)
                 .max(Comparator.naturalOrder())
                 .orElse(topicStall);
 

@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import scripts.ResilientProducer;
 import scripts.lib.analysis.report.CompletedChecks;
 import scripts.lib.analysis.report.Headline;
 import scripts.lib.analysis.report.RunAdvice;
@@ -32,12 +31,13 @@ import scripts.lib.experiments.engine.RunVerdict;
 import scripts.lib.experiments.engine.ScenarioExpectations;
 import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramReport;
+import scripts.lib.steps.resilientproducer.SendSummary;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /** What the checks of an experiment come to: the exit code, the last line, and verdict.json. */
 public final class LabVerdict extends RunVerdict {
     /** What has not been checked, or sent, is null. */
-    public ResilientProducer.Summary sent;
+    public SendSummary sent;
     /** The user's own producer, if it was one. */
     public Optional<ProgramReport> program = Optional.empty();
     /** Why programs of the user's own did not get through. */

@@ -15,7 +15,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import scripts.ResilientProducer;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Workload;
@@ -23,6 +22,7 @@ import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.UserProducer;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** The topics and the producer of one run. Closing it reverts the faults and deletes the topics. */
 final class MatrixLoad implements Workload, Writing, AutoCloseable {
@@ -42,7 +42,7 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
     private boolean clusterIsWhole;
 
     /** Is set when the producer has stopped. */
-    ResilientProducer.Summary summary;
+    SendSummary summary;
 
     /** Creates the topic. */
     MatrixLoad(MatrixCluster cluster, MatrixFolder folder, MatrixCell cell, double rate, ExecutorService background)
@@ -105,7 +105,7 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
         producer.abort();
     }
 
-    static Map<Measure, Long> measured(ResilientProducer.Summary summary) {
+    static Map<Measure, Long> measured(SendSummary summary) {
         Map<Measure, Long> measured = new EnumMap<>(Map.of(Measure.ERRORS, summary.errors()));
         summary.partitionGaps().stream()
                 .mapToLong(gap -> gap.length().toMillis())

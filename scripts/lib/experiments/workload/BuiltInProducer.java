@@ -17,19 +17,22 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-import scripts.ResilientProducer;
-import scripts.ResilientProducer.Identity;
-import scripts.ResilientProducer.Pace;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.util.Await;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendEvents;
+import scripts.lib.steps.resilientproducer.SendSettings;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
 
 /** Runs the lab's built-in producer, which is resilient-producer, inside this JVM. */
 public final class BuiltInProducer implements ProducingClient {
@@ -54,8 +57,8 @@ public final class BuiltInProducer implements ProducingClient {
     private final ExperimentCluster cluster;
     private final Load load;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private volatile ResilientProducer.Sender producer;
-    private Future<ResilientProducer.Summary> produceTask;
+    private volatile Sender producer;
+    private Future<SendSummary> produceTask;
 
     /** Is null if the producer connects to the brokers directly. */
     private ClusterWitness witness;
@@ -75,29 +78,31 @@ public final class BuiltInProducer implements ProducingClient {
             connection.connectTo(witness.bootstrap());
         }
 
-        ResilientProducer.Settings settings = settings(overrides);
-        var events = new ResilientProducer.Events(settings, connection::emit);
+        SendSettings settings = settings(overrides);
+        var events = new SendEvents(settings, connection::emit);
         connection.writer = events::writeLater;
-        ResilientProducer.Clients clients = connection.clients(ResilientProducer.Clients::new);
+        Clients clients = connection.clients();
         clients.properties().putAll(overrides);
         ClientHints.checkSpelling(clients.properties(), connection::say);
-        producer = new ResilientProducer.Sender(clients, settings, events);
+        producer = new Sender(clients, settings, events);
 
         long startNanos = System.nanoTime();
         produceTask = background.submit(this::produce);
         awaitWritesAfter(startNanos);
     }
 
-    private ResilientProducer.Settings settings(Map<String, String> overrides) {
-        return new ResilientProducer.Settings(
+    private SendSettings settings(Map<String, String> overrides) {
+        return new SendSettings(
                 load.topic,
-                new Pace(load.rate, Long.MAX_VALUE, Pace.FOREVER, 1),
-                new ResilientProducer.Delivery(ResilientProducer.Mode.RESILIENT, load.acks, SEND_TIMEOUT, overrides),
-                new Identity(runId == null ? Identity.newRunId() : runId, Identity.newProducerId()),
+                new SendSettings.Pace(load.rate, Long.MAX_VALUE, SendSettings.Pace.FOREVER, 1),
+                new SendSettings.Delivery(SendSettings.Mode.RESILIENT, load.acks, SEND_TIMEOUT, overrides),
+                new SendSettings.Identity(
+                        runId == null ? SendSettings.Identity.newRunId() : runId,
+                        SendSettings.Identity.newProducerId()),
                 Optional.of(load.ledger));
     }
 
-    private ResilientProducer.Summary produce() throws Exception {
+    private SendSummary produce() throws Exception {
         try {
             return producer.produce();
         } finally {
@@ -166,14 +171,14 @@ public final class BuiltInProducer implements ProducingClient {
     @Override
     public Duration longestGap() {
         return Optional.ofNullable(producer)
-                .flatMap(ResilientProducer.Sender::longestGap)
-                .map(ResilientProducer.Gap::length)
+                .flatMap(Sender::longestGap)
+                .map(Gaps.Gap::length)
                 .orElse(Duration.ZERO);
     }
 
     @Override
-    public ResilientProducer.Backlog backlog() {
-        return producer == null ? ResilientProducer.Backlog.NONE : producer.backlog();
+    public Sender.Backlog backlog() {
+        return producer == null ? Sender.Backlog.NONE : producer.backlog();
     }
 
     @Override
@@ -182,9 +187,9 @@ public final class BuiltInProducer implements ProducingClient {
     }
 
     @Override
-    public ResilientProducer.Summary stop() throws Exception {
+    public SendSummary stop() throws Exception {
         producer.stop();
-        ResilientProducer.Summary summary = produceTask.get();
+        SendSummary summary = produceTask.get();
 
         if (witness != null) {
             witness.close();

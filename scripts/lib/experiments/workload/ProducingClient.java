@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
 
 /** The producer that works while nodes are broken. */
 public interface ProducingClient {
@@ -32,15 +33,15 @@ public interface ProducingClient {
     Duration longestGap();
 
     /** Returns the writes that are waiting for an acknowledgement. The backlog of a user's program isn't visible. */
-    default ResilientProducer.Backlog backlog() {
-        return ResilientProducer.Backlog.NONE;
+    default Sender.Backlog backlog() {
+        return Sender.Backlog.NONE;
     }
 
     /** Returns how many partitions it writes to. */
     int partitions();
 
     /** Stops it, and returns what it did. */
-    ResilientProducer.Summary stop() throws Exception;
+    SendSummary stop() throws Exception;
 
     /**
      * Compares what it was promised with the log, once it is stopped. Returns a verdict for each topic that it wrote

@@ -11,8 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.ResilientProducer;
-import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
@@ -22,6 +20,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.StallEvent;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /**
  * Runs the user's producer behind a witness proxy. The program may use any language and write to any partitions. It may
@@ -76,7 +76,7 @@ public final class UserProducer implements ProducingClient {
     private void onWitnessEvent(Map<String, Object> event) {
         cluster.common.listener.accept(event);
 
-        for (Gap gap : writes.accept(event)) {
+        for (Gaps.Gap gap : writes.accept(event)) {
             if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
                 cluster.emit(new StallEvent(
                         topic, gap.partition(), gap.from(), gap.length().toMillis(), true));
@@ -138,12 +138,11 @@ public final class UserProducer implements ProducingClient {
 
     /** The summary counts only acknowledgements and errors. The outcome of retried records is in the ledger. */
     @Override
-    public ResilientProducer.Summary stop() throws Exception {
+    public SendSummary stop() throws Exception {
         program.stop();
 
         long acknowledged = acknowledged();
-        return new ResilientProducer.Summary(
-                acknowledged, acknowledged, 0, 0, writes.errors(), 0, writes.longestGaps());
+        return new SendSummary(acknowledged, acknowledged, 0, 0, writes.errors(), 0, writes.longestGaps());
     }
 
     @Override

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.ClientSettings;
 import scripts.lib.core.events.Event;
+import scripts.lib.steps.resilientproducer.Gaps;
 
 /**
  * Derives a producer's statistics for one topic from the witness proxy's events. A gap is a period in which a record
@@ -28,7 +28,7 @@ final class WitnessedWrites {
     private final Map<Integer, Long> lastSendNanos = new TreeMap<>();
 
     private final Map<Integer, Instant> lastAckTimes = new HashMap<>();
-    private final Map<Integer, Gap> longestGaps = new TreeMap<>();
+    private final Map<Integer, Gaps.Gap> longestGaps = new TreeMap<>();
 
     /** Also includes the producers that write only to other topics. */
     private final Map<Object, ClientSettings> settingsByProducer = new LinkedHashMap<>();
@@ -40,11 +40,11 @@ final class WitnessedWrites {
         this.topic = topic;
 
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        longestGaps.put(WHOLE_TOPIC, new Gap(WHOLE_TOPIC, now, Duration.ZERO));
+        longestGaps.put(WHOLE_TOPIC, new Gaps.Gap(WHOLE_TOPIC, now, Duration.ZERO));
     }
 
     /** Processes an event. For an acknowledgement, returns the topic's and the partition's gaps that it ended. */
-    synchronized List<Gap> accept(Map<String, Object> event) {
+    synchronized List<Gaps.Gap> accept(Map<String, Object> event) {
         String type = event.get("type").toString();
         if (type.equals("producer")) {
             ClientSettings.of(event).ifPresent(client -> settingsByProducer.put(event.get("producer"), client));
@@ -59,10 +59,10 @@ final class WitnessedWrites {
         return List.of();
     }
 
-    private List<Gap> onAck(Event event) {
+    private List<Gaps.Gap> onAck(Event event) {
         acknowledged += event.whole("records");
 
-        List<Gap> gaps = recordGaps(event);
+        List<Gaps.Gap> gaps = recordGaps(event);
         gaps.forEach(gap -> lastAckTimes.put(gap.partition(), gap.from().plus(gap.length())));
 
         recordCompletedWrite(event);
@@ -82,22 +82,22 @@ final class WitnessedWrites {
     }
 
     /** Each gap starts at the send or at the previous acknowledgement, whichever is later, and ends at the event. */
-    private List<Gap> recordGaps(Event event) {
+    private List<Gaps.Gap> recordGaps(Event event) {
         Instant eventTime = Event.instant(event.time());
         Instant sendTime = eventTime.minus(latency(event));
 
-        List<Gap> gaps = new ArrayList<>();
+        List<Gaps.Gap> gaps = new ArrayList<>();
         for (int partition : List.of(WHOLE_TOPIC, event.id("partition"))) {
             Instant lastAck = lastAckTimes.getOrDefault(partition, sendTime);
             Instant start = lastAck.isAfter(sendTime) ? lastAck : sendTime;
-            Gap gap = new Gap(partition, start, Duration.between(start, eventTime));
+            Gaps.Gap gap = new Gaps.Gap(partition, start, Duration.between(start, eventTime));
             longestGaps.merge(partition, gap, WitnessedWrites::longer);
             gaps.add(gap);
         }
         return gaps;
     }
 
-    private static Gap longer(Gap previous, Gap next) {
+    private static Gaps.Gap longer(Gaps.Gap previous, Gaps.Gap next) {
         return next.length().compareTo(previous.length()) > 0 ? next : previous;
     }
 
@@ -133,7 +133,7 @@ final class WitnessedWrites {
     }
 
     /** Returns the longest gap of each partition, and the topic's longest gap under {@link #WHOLE_TOPIC}. */
-    synchronized Map<Integer, Gap> longestGaps() {
+    synchronized Map<Integer, Gaps.Gap> longestGaps() {
         return new TreeMap<>(longestGaps);
     }
 

@@ -17,9 +17,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import scripts.ResilientProducer.Backlog;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.steps.resilientproducer.Sender;
 
 /**
  * Prints the number of acknowledged records, the maximum latency and the producer's backlog once per second during a
@@ -40,7 +40,7 @@ public final class MysteryRates implements AutoCloseable {
 
     private final PrintWriter out;
     private final Messages messages;
-    private final Supplier<Backlog> backlog;
+    private final Supplier<Sender.Backlog> backlog;
     private final ScheduledExecutorService scheduler =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("mystery-rates"));
 
@@ -50,7 +50,7 @@ public final class MysteryRates implements AutoCloseable {
     private int acksThisSecond;
     private long maxLatencyUsThisSecond;
 
-    public MysteryRates(PrintWriter out, Messages messages, Supplier<Backlog> backlog) {
+    public MysteryRates(PrintWriter out, Messages messages, Supplier<Sender.Backlog> backlog) {
         this.out = out;
         this.messages = messages;
         this.backlog = backlog;
@@ -93,7 +93,7 @@ public final class MysteryRates implements AutoCloseable {
         }
     }
 
-    private String describeSecond(String time, Backlog waiting) {
+    private String describeSecond(String time, Sender.Backlog waiting) {
         boolean isBacklogShown = waiting.oldest().compareTo(MIN_SHOWN_BACKLOG_AGE) >= 0;
         String silentKey = isBacklogShown ? "mystery.second-none" : "mystery.second-silent";
         String key = acksThisSecond == 0 ? silentKey : "mystery.second";

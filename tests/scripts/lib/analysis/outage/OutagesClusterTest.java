@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Tag;
 import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.ResilientConsumer;
-import scripts.ResilientProducer;
-import scripts.TestSenders;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.steps.resilientproducer.SendSummary;
+import scripts.lib.steps.resilientproducer.Sender;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -178,7 +179,7 @@ class OutagesClusterTest {
     }
 
     private void killTheController(int kills) throws Exception {
-        ResilientProducer.Sender producer = TestSenders.emitting(
+        Sender producer = TestSenders.emitting(
                 events::add,
                 "--topic",
                 "phases",
@@ -188,7 +189,7 @@ class OutagesClusterTest {
                 "1h",
                 "-b",
                 Cli.Common.LAB_NODES);
-        Future<ResilientProducer.Summary> producing = background.submit(producer::produce);
+        Future<SendSummary> producing = background.submit(producer::produce);
         int asked = watch.requests();
         long began = System.nanoTime();
         for (int times = 1; times <= kills; times++) {
@@ -207,7 +208,7 @@ class OutagesClusterTest {
         double perSecond = (watch.requests() - asked) / ((System.nanoTime() - began) / 1e9);
         assertTrue(perSecond < 6 * 100, "at most one question in 10 ms to each: " + perSecond + " a second");
         producer.stop();
-        ResilientProducer.Summary sent = producing.get(60, TimeUnit.SECONDS);
+        SendSummary sent = producing.get(60, TimeUnit.SECONDS);
 
         for (Map<String, Object> e : events()) EventSchema.validate(e);
         OutageFindings seen = OutageEvents.found(events());
@@ -257,7 +258,7 @@ class OutagesClusterTest {
                 "each phase was seen: " + outage);
     }
 
-    private static boolean awaitAck(ResilientProducer.Sender producer, int partition, long after) throws Exception {
+    private static boolean awaitAck(Sender producer, int partition, long after) throws Exception {
         TestCluster.await("the producer has begun", () -> producer.partitions() == 8);
         return producer.awaitAckAfter(partition, after, TestCluster.PATIENCE);
     }
@@ -322,8 +323,8 @@ class OutagesClusterTest {
     @Order(4)
     void aGroupsCoordinator() throws Exception {
         String[] args = {"--topic", "phases", "--rate", "" + RATE, "--send-timeout", "1h", "-b", Cli.Common.LAB_NODES};
-        ResilientProducer.Sender producer = TestSenders.emitting(events::add, args);
-        Future<ResilientProducer.Summary> producing = background.submit(producer::produce);
+        Sender producer = TestSenders.emitting(events::add, args);
+        Future<SendSummary> producing = background.submit(producer::produce);
         Path file = TestCluster.HOME.resolve("coordinator.jsonl");
         String group = "timed";
         TestCluster.Child member = TestCluster.child(

@@ -10,8 +10,8 @@ import java.util.stream.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.Outages;
-import scripts.ResilientProducer;
 import scripts.lib.core.events.Event;
+import scripts.lib.steps.resilientproducer.Gaps;
 import support.Golden;
 import support.TestCluster;
 
@@ -62,7 +62,7 @@ class OutagesStreamTest extends OutageEvents {
     /** Compares both for random messages, and returns how many waits it compared. */
     private int comparedWaits(int seed) throws Exception {
         events.clear();
-        var gaps = new ResilientProducer.Gaps();
+        var gaps = new Gaps();
         TreeMap<Long, List<Step>> steps = steps(new Random(seed), seed % 2 == 1);
         long first = steps.entrySet().stream()
                 .filter(e -> e.getValue().stream().anyMatch(s -> s.kind == Kind.ACKNOWLEDGED))
@@ -119,7 +119,7 @@ class OutagesStreamTest extends OutageEvents {
         return steps;
     }
 
-    private void take(Step step, long at, ResilientProducer.Gaps gaps) {
+    private void take(Step step, long at, Gaps gaps) {
         switch (step.kind) {
             case SENT -> gaps.sent(step.partition, at);
             case EXPIRED -> {

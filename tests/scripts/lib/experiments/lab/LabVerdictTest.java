@@ -27,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
@@ -54,6 +53,8 @@ import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** Tests how the lab combines its checks into one verdict. No check may hide the result of another. */
 class LabVerdictTest {
@@ -81,8 +82,8 @@ class LabVerdictTest {
         rig = new Rig(cluster, null, null, journal, new LabAlarm());
         checks = new LabChecks(rig, new LabFolder(directory, LabRun.FILES), verdict, null, null);
 
-        var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));
-        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, gap));
+        var gap = new Gaps.Gap(-1, GAP_START, Duration.ofMillis(4250));
+        verdict.sent = new SendSummary(10, 10, 0, 0, 0, 0, Map.of(-1, gap));
     }
 
     private void runChecks(List<Experiment.Check> checks) throws Exception {
@@ -434,9 +435,9 @@ class LabVerdictTest {
     /** If one leader is isolated, the other partitions keep working, so the topic's stall understates the impact. */
     @Test
     void reportsLongestPartitionStallSeparately() {
-        var topicGap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4140));
-        var partitionGap = new ResilientProducer.Gap(3, GAP_START, Duration.ofMillis(70_190));
-        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
+        var topicGap = new Gaps.Gap(-1, GAP_START, Duration.ofMillis(4140));
+        var partitionGap = new Gaps.Gap(3, GAP_START, Duration.ofMillis(70_190));
+        verdict.sent = new SendSummary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
 
         assertEquals(
                 "Producer: max stall 4.14 s (70.19 s on one partition)",

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.processing.GroupLedger;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -22,6 +21,8 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.ScenarioFailure;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
 public final class PlantedLabResult {
@@ -43,10 +44,10 @@ public final class PlantedLabResult {
     /** Returns the verdict of a run whose producer has stopped but whose checks haven't started. */
     static LabVerdict uncheckedVerdict(int acknowledged) {
         Instant gapStart = Instant.parse("2026-12-21T08:00:00Z");
-        ResilientProducer.Gap gap = new ResilientProducer.Gap(-1, gapStart, Duration.ofMillis(11_250));
+        Gaps.Gap gap = new Gaps.Gap(-1, gapStart, Duration.ofMillis(11_250));
 
         LabVerdict verdict = new LabVerdict();
-        verdict.sent = new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, 0, 0, Map.of(-1, gap));
+        verdict.sent = new SendSummary(acknowledged, acknowledged, 0, 0, 0, 0, Map.of(-1, gap));
         return verdict;
     }
 

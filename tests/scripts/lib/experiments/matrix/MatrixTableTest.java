@@ -11,11 +11,12 @@ import java.util.stream.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.FailoverMatrix;
-import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.DeliveryChecker;
 import scripts.lib.checks.delivery.ProducerLedger;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.steps.resilientproducer.SendSummary;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -169,7 +170,7 @@ class MatrixTableTest {
 
     private static final MatrixCell PAUSED = new MatrixCell("1", 1, false, MatrixCell.Fault.PAUSE_LEADER, "fast");
     private static final MatrixCell UNCONFIRMED = new MatrixCell("0", 1, false, MatrixCell.Fault.KILL_LEADER, "fast");
-    private static final ResilientProducer.Summary SENT = new ResilientProducer.Summary(
+    private static final SendSummary SENT = new SendSummary(
             10,
             10,
             0,
@@ -177,8 +178,8 @@ class MatrixTableTest {
             0,
             0,
             Map.of(
-                    0, new ResilientProducer.Gap(0, Instant.EPOCH, Duration.ofMillis(5400)),
-                    -1, new ResilientProducer.Gap(-1, Instant.EPOCH, Duration.ofMillis(20))));
+                    0, new Gaps.Gap(0, Instant.EPOCH, Duration.ofMillis(5400)),
+                    -1, new Gaps.Gap(-1, Instant.EPOCH, Duration.ofMillis(20))));
 
     /** Returns a run of ten acknowledged records, with these in the log, which was read up to an offset. */
     private static MatrixRun checked(MatrixCell cell, int number, long readTo, Integer... inTheLog) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.*;
 import org.junit.jupiter.api.*;
-import scripts.ResilientProducer;
+import scripts.lib.steps.resilientproducer.Sender;
 
 /** Tests that setting the clock during a lab or a matrix changes no order: what came before a fault stays before it. */
 class MonotonicTest {
@@ -17,14 +17,14 @@ class MonotonicTest {
     @Test
     void anAcknowledgementFromBeforeTheKillDoesNotSayThatWritesFlow() {
         long killed = 7_000_000_000L;
-        assertFalse(ResilientProducer.Sender.isLater(killed - 1_000_000_000L, killed));
-        assertTrue(ResilientProducer.Sender.isLater(killed + 500_000_000L, killed));
-        assertFalse(ResilientProducer.Sender.isLater(null, killed), "of a partition without an acknowledgement");
+        assertFalse(Sender.isLater(killed - 1_000_000_000L, killed));
+        assertTrue(Sender.isLater(killed + 500_000_000L, killed));
+        assertFalse(Sender.isLater(null, killed), "of a partition without an acknowledgement");
     }
 
     @Test
     void aNanoTimeThatOverflowsIsStillLater() {
-        assertTrue(ResilientProducer.Sender.isLater(Long.MIN_VALUE + 5, Long.MAX_VALUE - 5));
+        assertTrue(Sender.isLater(Long.MIN_VALUE + 5, Long.MAX_VALUE - 5));
     }
 
     /**

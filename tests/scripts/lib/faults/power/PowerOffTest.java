@@ -17,12 +17,12 @@ import scripts.CheckReplicas;
 import scripts.PerfTest;
 import scripts.PowerOff;
 import scripts.ResilientConsumer;
-import scripts.ResilientProducer;
-import scripts.TestSenders;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.resilientproducer.Sender;
+import scripts.lib.steps.resilientproducer.TestSenders;
 import support.Golden;
 import support.TestCluster;
 
@@ -154,7 +154,7 @@ class PowerOffTest {
         TestCluster.awaitInSync();
         Path ledger = folder.resolve("leader.jsonl");
         String options = "--topic power-leader --acks 1 --rate 200 --ledger " + ledger;
-        ResilientProducer.Sender producer = TestSenders.quiet(options.split(" "));
+        Sender producer = TestSenders.quiet(options.split(" "));
         Future<?> producing = Executors.newSingleThreadExecutor().submit(producer::produce);
         int leader = leaderOf("power-leader");
         String[] followers = NodeSpec.IDS.stream()

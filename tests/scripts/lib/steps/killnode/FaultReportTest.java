@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.connection.Clients;
 import scripts.lib.core.util.Await;
 import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
@@ -183,8 +182,7 @@ class FaultReportTest {
     @Test
     void theWaitForANodeThatNeverRespondsEndsAtTheTimeout() {
         var runtime = new OneNode(RuntimeKind.EMBEDDED, node(9, "broker", Target.State.RUNNING), "");
-        var clients =
-                brokers.clients((properties, timeout, name) -> new Clients(properties, Duration.ofMillis(50), name));
+        var clients = brokers.clients().withTimeout(Duration.ofMillis(50));
         var injector = new Injector(runtime, clients);
 
         assertEquals(Cli.MISSED, assertThrows(Exit.class, () -> injector.awaitResponses(runtime.nodes())).code);

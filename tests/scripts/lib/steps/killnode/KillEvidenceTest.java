@@ -109,7 +109,7 @@ class KillEvidenceTest {
         String command = "touch " + started + "; until [ -e " + done + " ]; do sleep 0.05; done";
         var access = new Access(RuntimeKind.EXTERNAL, directory, command, null);
         var fault = new FaultRequest(List.of("" + node), FaultRequest.Mode.KILL, true, timeout);
-        return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, () -> brokers.clients())
+        return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, brokers::clients)
                 .inject(fault, new Injector.Listener() {})
                 .done()
                 .get(0)

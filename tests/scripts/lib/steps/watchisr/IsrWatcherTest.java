@@ -45,7 +45,7 @@ class IsrWatcherTest {
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
         var settings = new WatchSettings(Set.of(), false, Duration.ofMillis(20), true);
-        watcher = new Watcher(() -> brokers.clients(), settings);
+        watcher = new Watcher(brokers::clients, settings);
     }
 
     @AfterEach

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.ResilientProducer.Backlog;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.steps.resilientproducer.Sender;
 
 /** Tests the line that a mystery prints for each second. */
 class MysteryRatesTest {
@@ -24,7 +24,7 @@ class MysteryRatesTest {
             })
     void countsWritesThatAreStillWaiting(int acknowledged, int waiting, long oldestMs, String expected) {
         StringWriter out = new StringWriter();
-        Backlog backlog = new Backlog(waiting, Duration.ofMillis(oldestMs));
+        Sender.Backlog backlog = new Sender.Backlog(waiting, Duration.ofMillis(oldestMs));
         Messages messages = Messages.of("en", "mystery-messages");
 
         try (MysteryRates rates = new MysteryRates(new PrintWriter(out, true), messages, () -> backlog)) {

@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.resilientproducer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -39,26 +39,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.ResilientProducer.Clients;
-import scripts.ResilientProducer.Delivery;
-import scripts.ResilientProducer.Identity;
-import scripts.ResilientProducer.Listener;
-import scripts.ResilientProducer.Mode;
-import scripts.ResilientProducer.Pace;
-import scripts.ResilientProducer.Phase;
-import scripts.ResilientProducer.Report;
-import scripts.ResilientProducer.Result;
-import scripts.ResilientProducer.Sender;
-import scripts.ResilientProducer.Settings;
-import scripts.ResilientProducer.Stall;
-import scripts.ResilientProducer.Summary;
+import scripts.ResilientProducer;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.observer.StallDiagnosis;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests the engine of resilient-producer. Each run sends two records to a producer with scripted responses. */
 class ResilientSenderTest {
-    private static final Listener QUIET = new Listener() {};
+    private static final SendListener QUIET = new SendListener() {};
 
     private enum Response {
         AT_ONCE,
@@ -78,7 +69,7 @@ class ResilientSenderTest {
     @BeforeEach
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-        clients = brokers.clients(Clients::new);
+        clients = brokers.clients();
     }
 
     @AfterEach
@@ -88,14 +79,14 @@ class ResilientSenderTest {
 
     @Test
     void offersARecordAgainWithoutCountingAnotherAttempt() throws Exception {
-        Summary summary = produce(Mode.RESILIENT, QUIET, Response.BUFFER_FULL, Response.BUFFER_FULL);
+        SendSummary summary = produce(SendSettings.Mode.RESILIENT, QUIET, Response.BUFFER_FULL, Response.BUFFER_FULL);
 
         assertEquals(List.of(2L, 2L, 0L), List.of(summary.sent(), summary.acknowledged(), summary.errors()));
     }
 
     @Test
     void writesEveryOutcomeToTheLedger() throws Exception {
-        produce(Mode.RESILIENT, QUIET, Response.AT_ONCE, Response.NEVER);
+        produce(SendSettings.Mode.RESILIENT, QUIET, Response.AT_ONCE, Response.NEVER);
 
         String ledger = Files.readString(directory.resolve("ledger")).replace("\"", "");
         assertEquals("""
@@ -110,23 +101,24 @@ class ResilientSenderTest {
     /** Neither the extra attempts (3) nor the attempts without a response count as known duplicates. */
     @Test
     void reportsOnlyAcknowledgedCopiesAsDuplicates() throws Exception {
-        Report report = report();
+        SendReport report = report();
 
-        Summary summary = produce(Mode.NAIVE, report, Response.BUFFER_FULL, Response.NEVER, Response.AT_CLOSE);
+        SendSummary summary =
+                produce(SendSettings.Mode.NAIVE, report, Response.BUFFER_FULL, Response.NEVER, Response.AT_CLOSE);
         report.conclude(summary);
 
-        assertEquals(new Summary(2, 3, 1, 1, 2, 1, summary.gaps()), summary);
+        assertEquals(new SendSummary(2, 3, 1, 1, 2, 1, summary.gaps()), summary);
         assertTrue(err.toString().contains("The acknowledged attempts include 1 duplicate from"), err.toString());
     }
 
     @Test
     void printsOneLineForAStallAndOneForItsEnd() throws Exception {
-        Report report = report();
+        SendReport report = report();
 
-        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO, List.of(1)));
+        report.onStall(new Stall(Stall.Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO, List.of(1)));
         TestCluster.await("the notice", () -> err.toString().contains("health"));
-        report.onStall(new Stall(Phase.ONGOING, Duration.ofMillis(2_600), Duration.ZERO, List.of(1, 2)));
-        report.onStall(new Stall(Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920), List.of(1, 2)));
+        report.onStall(new Stall(Stall.Phase.ONGOING, Duration.ofMillis(2_600), Duration.ZERO, List.of(1, 2)));
+        report.onStall(new Stall(Stall.Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920), List.of(1, 2)));
 
         assertEquals(
                 List.of(
@@ -140,14 +132,14 @@ class ResilientSenderTest {
     @Test
     void throwsAListenersFailureAfterEndingTheLedger() throws Exception {
         var failure = new IllegalArgumentException();
-        Listener failing = new Listener() {
+        SendListener failing = new SendListener() {
             @Override
-            public void onResult(Result result) {
+            public void onResult(SendResult result) {
                 throw failure;
             }
         };
 
-        assertSame(failure, assertThrows(Exception.class, () -> produce(Mode.RESILIENT, failing)));
+        assertSame(failure, assertThrows(Exception.class, () -> produce(SendSettings.Mode.RESILIENT, failing)));
         assertTrue(Files.readString(directory.resolve("ledger")).contains("\"end\":true"));
     }
 
@@ -184,7 +176,7 @@ class ResilientSenderTest {
     void namesTheCauseOfAStall() throws Exception {
         brokers.isr = List.of(1);
 
-        report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0, 2)));
+        report().onStall(new Stall(Stall.Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0, 2)));
 
         TestCluster.await("the notice", () -> err.toString().endsWith("\n"));
         assertEquals(
@@ -196,7 +188,7 @@ class ResilientSenderTest {
     @Tag("slow")
     @Test
     void looksForTheCauseAgainAfterTheBrokerIsFenced() throws Exception {
-        report().onStall(new Stall(Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
+        report().onStall(new Stall(Stall.Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
         TestCluster.await("the notice", () -> err.toString().contains("Writes stalled"));
 
         brokers.isr = List.of(1);
@@ -209,11 +201,10 @@ class ResilientSenderTest {
 
     @Test
     void anErrorReportsItsRecordsOwnWait() throws Exception {
-        Report report = report();
+        SendReport report = report();
 
-        report.onResult(new Result("p", 3, 1, ResilientProducer.Outcome.ACKNOWLEDGED, 0, 0, 5, null));
-        report.onResult(new Result(
-                "p", 2, 1, ResilientProducer.Outcome.INDETERMINATE, 1, -1, 8_000_000, new TimeoutException()));
+        report.onResult(new SendResult("p", 3, 1, Outcome.ACKNOWLEDGED, 0, 0, 5, null));
+        report.onResult(new SendResult("p", 2, 1, Outcome.INDETERMINATE, 1, -1, 8_000_000, new TimeoutException()));
 
         TestCluster.await("both lines", () -> out.toString().matches("(.*\n){2}"));
         assertEquals("Sent: 3\nError sending 2: no acknowledgement for 8.0 s\n", out.toString());
@@ -222,9 +213,9 @@ class ResilientSenderTest {
     @Test
     void usesAPartitionThatWasAdded() throws Exception {
         Set<Integer> used = ConcurrentHashMap.newKeySet();
-        Listener untilAllAreUsed = new Listener() {
+        SendListener untilAllAreUsed = new SendListener() {
             @Override
-            public void onResult(Result result) {
+            public void onResult(SendResult result) {
                 used.add(result.partition());
             }
 
@@ -241,7 +232,9 @@ class ResilientSenderTest {
         };
 
         send(
-                settings(new Pace(100, Long.MAX_VALUE, TestCluster.PATIENCE, 1), Mode.RESILIENT),
+                settings(
+                        new SendSettings.Pace(100, Long.MAX_VALUE, TestCluster.PATIENCE, 1),
+                        SendSettings.Mode.RESILIENT),
                 untilAllAreUsed,
                 producer);
 
@@ -250,29 +243,30 @@ class ResilientSenderTest {
 
     @Test
     void sendsNothingWhileTheEventsAreBackedUpAndLosesNoEvent() throws Exception {
-        Settings settings = settings(new Pace(1_000, 2, Duration.ofMillis(200), 1), Mode.RESILIENT);
+        SendSettings settings =
+                settings(new SendSettings.Pace(1_000, 2, Duration.ofMillis(200), 1), SendSettings.Mode.RESILIENT);
         var disk = new CompletableFuture<Void>();
-        var events = new ResilientProducer.Events(settings, (type, fields) -> {}) {
+        var events = new SendEvents(settings, (type, fields) -> {}) {
             @Override
-            public void onEnd(Summary summary) throws Exception {
+            public void onEnd(SendSummary summary) throws Exception {
                 disk.complete(null);
                 super.onEnd(summary);
             }
         };
         AtomicInteger written = new AtomicInteger();
         events.writeLater(disk::join);
-        for (int i = 0; i < ResilientProducer.OutputQueue.CAPACITY; i++) {
+        for (int i = 0; i < OutputQueue.CAPACITY; i++) {
             events.writeLater(written::incrementAndGet);
         }
 
         assertEquals(
                 0, send(settings, events, new ScriptedProducer(new Response[0])).sent());
-        assertEquals(ResilientProducer.OutputQueue.CAPACITY, written.get());
+        assertEquals(OutputQueue.CAPACITY, written.get());
     }
 
     @Test
     void aPauseForTheReaderIsAGapOnlyIfARecordWasWaiting() {
-        var gaps = new ResilientProducer.Gaps();
+        var gaps = new Gaps();
         gaps.sent(0, 1_000);
         gaps.acknowledged(0, 2_000);
 
@@ -300,14 +294,14 @@ class ResilientSenderTest {
     }
 
     private String causeOfStall() {
-        return ResilientProducer.StallDiagnosis.explain(clients, List.of("t"), Optional.empty());
+        return StallDiagnosis.explain(clients, List.of("t"), Optional.empty());
     }
 
     @ParameterizedTest
     @CsvSource({"1, NaN, has 1 partition instead of 3", "3, 250, throttled it for up to 250 ms"})
     void reportsWhatItsOwnClientShows(int partitions, double throttleMs, String expected) throws Exception {
         var finding = new CompletableFuture<Optional<String>>();
-        Listener untilFound = new Listener() {
+        SendListener untilFound = new SendListener() {
             @Override
             public void onClientFinding(Optional<String> found) {
                 finding.complete(found);
@@ -328,7 +322,12 @@ class ResilientSenderTest {
             metrics.addMetric(
                     metrics.metricName("produce-throttle-time-max", "producer-metrics"), (config, now) -> throttleMs);
             metrics.metrics().forEach(producer::setMockMetrics);
-            send(settings(new Pace(10, Long.MAX_VALUE, TestCluster.PATIENCE, 1), Mode.RESILIENT), untilFound, producer);
+            send(
+                    settings(
+                            new SendSettings.Pace(10, Long.MAX_VALUE, TestCluster.PATIENCE, 1),
+                            SendSettings.Mode.RESILIENT),
+                    untilFound,
+                    producer);
         }
 
         assertTrue(
@@ -339,25 +338,29 @@ class ResilientSenderTest {
         return err.toString().replaceAll("\\d{4}-\\S+Z", "TIME");
     }
 
-    private Report report() {
-        ResilientProducer command = new ResilientProducer();
+    private SendReport report() {
+        ResilientProducerCommand command = new ResilientProducerCommand();
         command.topic = "t";
         command.output.out = new PrintWriter(out);
         command.output.err = new PrintWriter(err);
-        return command.new Report(clients, command.settings());
+        return new SendReport(command.output, clients, command.settings());
     }
 
-    private Summary produce(Mode mode, Listener listener, Response... firstResponses) throws Exception {
+    private SendSummary produce(SendSettings.Mode mode, SendListener listener, Response... firstResponses)
+            throws Exception {
         return send(
-                settings(new Pace(1_000, 2, Pace.FOREVER, 1), mode), listener, new ScriptedProducer(firstResponses));
+                settings(new SendSettings.Pace(1_000, 2, SendSettings.Pace.FOREVER, 1), mode),
+                listener,
+                new ScriptedProducer(firstResponses));
     }
 
-    private Settings settings(Pace pace, Mode mode) {
-        var delivery = new Delivery(mode, "all", Duration.ofMillis(10), Map.of());
-        return new Settings("t", pace, delivery, new Identity("r", "p"), Optional.of(directory.resolve("ledger")));
+    private SendSettings settings(SendSettings.Pace pace, SendSettings.Mode mode) {
+        var delivery = new SendSettings.Delivery(mode, "all", Duration.ofMillis(10), Map.of());
+        return new SendSettings(
+                "t", pace, delivery, new SendSettings.Identity("r", "p"), Optional.of(directory.resolve("ledger")));
     }
 
-    private Summary send(Settings settings, Listener listener, ScriptedProducer producer) throws Exception {
+    private SendSummary send(SendSettings settings, SendListener listener, ScriptedProducer producer) throws Exception {
         return new Sender(clients, settings, listener) {
             @Override
             Producer<String, String> newProducer(Properties config) {

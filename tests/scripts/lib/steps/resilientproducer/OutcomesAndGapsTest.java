@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.resilientproducer;
 
 import static org.junit.jupiter.api.Assertions.*;
 
@@ -11,54 +11,43 @@ import org.junit.jupiter.api.*;
 
 /** Tests the outcomes of sends, and the gaps between acknowledgements, without a cluster. */
 class OutcomesAndGapsTest {
-    private static void outcome(ResilientProducer.Outcome wanted, Throwable error, ResilientProducer.Moment moment) {
-        assertEquals(wanted, ResilientProducer.Outcome.of(-1, error, moment), () -> error + " " + moment);
+    private static void outcome(Outcome wanted, Throwable error, Outcome.Moment moment) {
+        assertEquals(wanted, Outcome.of(-1, error, moment), () -> error + " " + moment);
     }
 
     @Test
     void onlyWhatWasCertainlyNotWrittenHasFailed() {
-        assertEquals(
-                ResilientProducer.Outcome.ACKNOWLEDGED,
-                ResilientProducer.Outcome.of(0, null, ResilientProducer.Moment.AFTER_RETRY));
-        outcome(ResilientProducer.Outcome.INDETERMINATE, null, ResilientProducer.Moment.FIRST_TRY); // acks=0
+        assertEquals(Outcome.ACKNOWLEDGED, Outcome.of(0, null, Outcome.Moment.AFTER_RETRY));
+        outcome(Outcome.INDETERMINATE, null, Outcome.Moment.FIRST_TRY); // acks=0
         for (Exception e : List.of(
                 new TimeoutException(),
                 new RecordTooLargeException(),
                 new SerializationException(),
                 new InvalidTopicException("?"))) {
-            outcome(ResilientProducer.Outcome.FAILED, e, ResilientProducer.Moment.INSIDE_SEND);
-            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.FIRST_TRY);
+            outcome(Outcome.FAILED, e, Outcome.Moment.INSIDE_SEND);
+            outcome(Outcome.INDETERMINATE, e, Outcome.Moment.FIRST_TRY);
         }
-        outcome(
-                ResilientProducer.Outcome.FAILED,
-                new TopicAuthorizationException("t"),
-                ResilientProducer.Moment.INSIDE_SEND);
-        outcome(
-                ResilientProducer.Outcome.FAILED,
-                new TopicAuthorizationException("t"),
-                ResilientProducer.Moment.FIRST_TRY);
-        outcome(
-                ResilientProducer.Outcome.INDETERMINATE,
-                new TopicAuthorizationException("t"),
-                ResilientProducer.Moment.AFTER_RETRY);
+        outcome(Outcome.FAILED, new TopicAuthorizationException("t"), Outcome.Moment.INSIDE_SEND);
+        outcome(Outcome.FAILED, new TopicAuthorizationException("t"), Outcome.Moment.FIRST_TRY);
+        outcome(Outcome.INDETERMINATE, new TopicAuthorizationException("t"), Outcome.Moment.AFTER_RETRY);
         for (Exception e : List.of(
                 new NotLeaderOrFollowerException(),
                 new NotEnoughReplicasAfterAppendException(""),
                 new DisconnectException(),
                 new InvalidProducerEpochException(""))) {
-            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.AFTER_RETRY);
-            outcome(ResilientProducer.Outcome.INDETERMINATE, e, ResilientProducer.Moment.INSIDE_SEND);
+            outcome(Outcome.INDETERMINATE, e, Outcome.Moment.AFTER_RETRY);
+            outcome(Outcome.INDETERMINATE, e, Outcome.Moment.INSIDE_SEND);
         }
     }
 
-    private static ResilientProducer.Gap span(int partition, long from, long to) {
+    private static Gaps.Gap span(int partition, long from, long to) {
         Instant began = Instant.EPOCH.plus(from, ChronoUnit.MICROS);
-        return new ResilientProducer.Gap(partition, began, Duration.of(to - from, ChronoUnit.MICROS));
+        return new Gaps.Gap(partition, began, Duration.of(to - from, ChronoUnit.MICROS));
     }
 
     @Test
     void gapsAreBetweenAcknowledgementsAndForAPartitionWhileAMessageWaits() {
-        var gaps = new ResilientProducer.Gaps();
+        var gaps = new Gaps();
         gaps.sent(0, 0);
         assertEquals(List.of(), gaps.acknowledged(0, 10), "nothing is known before the first acknowledgement");
         assertEquals(Map.of(), gaps.longest());
@@ -75,7 +64,7 @@ class OutcomesAndGapsTest {
 
     @Test
     void anOutageOfOnePartitionShowsWhileAnotherGoesOn() {
-        var gaps = new ResilientProducer.Gaps();
+        var gaps = new Gaps();
         gaps.sent(0, 0);
         gaps.acknowledged(0, 1);
         for (int t = 10; t < 100; t += 10) {
@@ -89,7 +78,7 @@ class OutcomesAndGapsTest {
 
     @Test
     void aSendThatEndedWithoutAcknowledgementLeavesThePartitionWaiting() {
-        var gaps = new ResilientProducer.Gaps();
+        var gaps = new Gaps();
         gaps.sent(0, 0);
         gaps.acknowledged(0, 1);
         gaps.sent(0, 10);

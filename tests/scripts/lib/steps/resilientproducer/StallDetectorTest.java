@@ -1,4 +1,4 @@
-package scripts;
+package scripts.lib.steps.resilientproducer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,16 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import scripts.ResilientProducer.Phase;
-import scripts.ResilientProducer.Stall;
 
 /** Tests that the waits that resilient-producer announces while it runs agree with its summary. */
 class StallDetectorTest {
     private static final long START_US = 1_800_000_000_000_000L;
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
-    private final ResilientProducer.Gaps gaps = new ResilientProducer.Gaps();
-    private final ResilientProducer.StallDetector stalls = new ResilientProducer.StallDetector(gaps, LIMIT);
+    private final Gaps gaps = new Gaps();
+    private final StallDetector stalls = new StallDetector(gaps, LIMIT);
 
     private static long at(long ms) {
         return START_US + ms * 1000;
@@ -32,11 +30,11 @@ class StallDetectorTest {
         acknowledge(0, 10);
         gaps.sent(0, at(1_000));
 
-        assertEquals(stall(Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
+        assertEquals(stall(Stall.Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
         assertEquals(Optional.empty(), stalls.poll(at(3_200)));
         acknowledge(0, 3_380);
 
-        assertEquals(stall(Phase.ENDED, 2_380, 0, 0), stalls.poll(at(9_000)));
+        assertEquals(stall(Stall.Phase.ENDED, 2_380, 0, 0), stalls.poll(at(9_000)));
         assertEquals(Duration.ofMillis(2_380), gaps.longest().get(0).length());
         assertEquals(Optional.empty(), stalls.poll(at(9_100)));
     }
@@ -50,7 +48,7 @@ class StallDetectorTest {
         acknowledge(0, 3_020);
         acknowledge(1, 3_400);
 
-        assertEquals(stall(Phase.ENDED, 3_300, 2_920, 0, 1), stalls.poll(at(3_450)));
+        assertEquals(stall(Stall.Phase.ENDED, 3_300, 2_920, 0, 1), stalls.poll(at(3_450)));
         assertEquals(Duration.ofMillis(380), gaps.longest().get(1).length());
     }
 
@@ -60,21 +58,21 @@ class StallDetectorTest {
         gaps.sent(2, at(0));
         acknowledge(2, 10);
         gaps.sent(0, at(1_000));
-        assertEquals(stall(Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
+        assertEquals(stall(Stall.Phase.ONGOING, 2_100, 0, 0), stalls.poll(at(3_100)));
 
         gaps.sent(1, at(4_000));
         acknowledge(0, 5_000);
         assertEquals(Optional.empty(), stalls.poll(at(5_050)));
-        assertEquals(stall(Phase.ONGOING, 2_500, 0, 0, 1), stalls.poll(at(6_500)));
+        assertEquals(stall(Stall.Phase.ONGOING, 2_500, 0, 0, 1), stalls.poll(at(6_500)));
 
         acknowledge(1, 7_000);
         gaps.sent(2, at(7_040));
-        assertEquals(stall(Phase.ENDED, 4_000, 0, 0, 1), stalls.poll(at(7_050)));
+        assertEquals(stall(Stall.Phase.ENDED, 4_000, 0, 0, 1), stalls.poll(at(7_050)));
 
-        assertEquals(stall(Phase.ONGOING, 2_060, 0, 2), stalls.poll(at(9_100)), "A later outage is a new stall.");
+        assertEquals(stall(Stall.Phase.ONGOING, 2_060, 0, 2), stalls.poll(at(9_100)), "A later outage is a new stall.");
     }
 
-    private static Optional<Stall> stall(Phase phase, long waitMs, long excludedMs, Integer... partitions) {
+    private static Optional<Stall> stall(Stall.Phase phase, long waitMs, long excludedMs, Integer... partitions) {
         return Optional.of(
                 new Stall(phase, Duration.ofMillis(waitMs), Duration.ofMillis(excludedMs), List.of(partitions)));
     }

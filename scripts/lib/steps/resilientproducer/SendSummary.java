@@ -1,0 +1,27 @@
+package scripts.lib.steps.resilientproducer;
+
+import java.util.List;
+import java.util.Map;
+
+/** The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
+public record SendSummary(
+        long messages,
+        long acknowledged,
+        long failed,
+        long indeterminate,
+        long errors,
+        long duplicates,
+        Map<Integer, Gaps.Gap> gaps) {
+    /** Returns the number of attempts. */
+    public long sent() {
+        return acknowledged + failed + indeterminate;
+    }
+
+    public Gaps.Gap longestGap() {
+        return gaps.get(Gaps.Gap.WHOLE_TOPIC);
+    }
+
+    public List<Gaps.Gap> partitionGaps() {
+        return gaps.values().stream().filter(gap -> gap.partition() >= 0).toList();
+    }
+}

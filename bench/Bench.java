@@ -3,7 +3,8 @@
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
 //SOURCES CatalogStart.java EventDelay.java LargeCluster.java MaskingCost.java
-//SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
+//SOURCES ../scripts/Cluster.java ../tests/support/KnownServer.java
+//SOURCES ../scripts/sources/LoadTest.sources.java ../scripts/sources/Watcher.sources.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
 package bench;

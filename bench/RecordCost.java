@@ -1,6 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
-//SOURCES ../scripts/PerfTest.java
+//SOURCES ../scripts/sources/LoadTest.sources.java
 //DESCRIPTION What it costs perf to record a record's latencies: nanoseconds and bytes, by difference
 
 package bench;

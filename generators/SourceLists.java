@@ -70,6 +70,9 @@ final class SourceLists {
             "scripts.lib.experiments.explore.Exploration",
             "scripts.lib.experiments.workload.UserProducer",
             "scripts.lib.faults.timeline.FaultTimeline",
+            "scripts.lib.steps.killnode.Access",
+            "scripts.lib.steps.perftest.LoadTest",
+            "scripts.lib.steps.watchisr.Watcher",
             "scripts.lib.teaching.grade.Guesses");
 
     private final Map<String, Path> filesByClass = new TreeMap<>();
@@ -175,9 +178,13 @@ final class SourceLists {
         return resources;
     }
 
+    /** No list includes a standalone script, even if a glob matches it. */
     private void parseSources() throws IOException {
+        List<Path> standalone =
+                StandaloneScript.findAll().stream().map(StandaloneScript::file).toList();
         try (Stream<Path> files = Files.walk(SCRIPTS)) {
             files.filter(file -> file.toString().endsWith(".java") && !file.startsWith(LISTS))
+                    .filter(file -> !standalone.contains(file))
                     .forEach(file -> filesByClass.put(className(file), file));
         }
 
@@ -191,6 +198,7 @@ final class SourceLists {
                 for (String glob : directives(source, REQUIRES)) {
                     required.addAll(expand(source.resolveSibling(glob)));
                 }
+                required.removeAll(standalone);
                 dependencies.put(source, required);
             }
         }

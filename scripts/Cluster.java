@@ -113,7 +113,7 @@ public class Cluster implements Callable<Integer> {
     boolean explain;
 
     @Mixin
-    Cli.Common common = new Cli.Common();
+    public Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.Supplier;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -30,8 +31,14 @@ import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.steps.createtopic.CreateTopicCommand;
+import scripts.lib.steps.findcontroller.FindControllerCommand;
 import scripts.lib.steps.killnode.AccessOptions;
+import scripts.lib.steps.killnode.KillNodeCommand;
 import scripts.lib.steps.killnode.NodeRuntime;
+import scripts.lib.steps.perftest.PerfTestCommand;
+import scripts.lib.steps.resilientproducer.ResilientProducerCommand;
+import scripts.lib.steps.watchisr.WatchIsrCommand;
 
 /**
  * Prints the shell's part of completion, from the catalog and each script's own options as they are at that moment, so
@@ -49,6 +56,15 @@ import scripts.lib.steps.killnode.NodeRuntime;
                 + " every new shell, add one of the example lines above to your shell's startup file. If you run"
                 + " kraft-lab from a clone of the repository, use the absolute path to the clone's jbang script.")
 public class Completion implements Callable<Integer> {
+    /** The standalone scripts are assembled from these commands, so the library's build can do without them. */
+    private static final Map<String, Supplier<Object>> STANDALONE_COMMANDS = Map.of(
+            "scripts/CreateTopic.java", CreateTopicCommand::new,
+            "scripts/PerfTest.java", PerfTestCommand::new,
+            "scripts/FindController.java", FindControllerCommand::new,
+            "scripts/KillNode.java", KillNodeCommand::new,
+            "scripts/WatchIsr.java", WatchIsrCommand::new,
+            "scripts/ResilientProducer.java", ResilientProducerCommand::new);
+
     enum What {
         BASH,
         ZSH,
@@ -154,6 +170,10 @@ public class Completion implements Callable<Integer> {
     }
 
     private static CommandSpec model(String file) throws Exception {
+        if (STANDALONE_COMMANDS.containsKey(file)) {
+            return new CommandLine(STANDALONE_COMMANDS.get(file).get()).getCommandSpec();
+        }
+
         String name = file.replace(".java", "").replace('/', '.');
         Constructor<?> constructor = Class.forName(name).getDeclaredConstructor();
         constructor.setAccessible(true);

@@ -81,7 +81,7 @@ import scripts.lib.steps.perftest.ObjectiveParser;
             "The exit code is 13 if a record is corrupt or out of order, 14 if fewer records arrive than you"
                     + " requested, and 15 if an SLO is missed."
         })
-class ConsumerPerf implements Callable<Integer> {
+public class ConsumerPerf implements Callable<Integer> {
     private static final Duration CLOSE = Duration.ofSeconds(5);
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Read this topic.")
@@ -228,7 +228,7 @@ class ConsumerPerf implements Callable<Integer> {
     }
 
     /** Runs the script without a process and returns the exit code. */
-    static int run(PrintWriter out, PrintWriter err, String... args) {
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
         ConsumerPerf script = new ConsumerPerf();
         return script.common.run(script, out, err, args);
     }

@@ -132,7 +132,7 @@ public class FailoverMatrix implements Callable<Integer> {
     }
 
     /** Runs the script without a process. @return the exit code */
-    static int run(PrintWriter out, PrintWriter err, String... args) {
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
         FailoverMatrix script = new FailoverMatrix();
         return script.common.run(script, out, err, args);
     }

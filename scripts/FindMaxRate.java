@@ -65,7 +65,7 @@ import scripts.lib.steps.perftest.ObjectiveParser;
             "",
             "The exit code is 14 if no rate could be confirmed, and 15 if no rate meets the SLOs."
         })
-class FindMaxRate implements Callable<Integer> {
+public class FindMaxRate implements Callable<Integer> {
     private static final double PRECISION = 1.05;
     private static final double RAISE = 2;
     /** A queue that grows by more than this share of the rate is a miss; the longer steps show less. */
@@ -221,7 +221,7 @@ class FindMaxRate implements Callable<Integer> {
     }
 
     /** Runs the script without a process. @return the exit code */
-    static int run(PrintWriter out, PrintWriter err, String... args) {
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
         FindMaxRate script = new FindMaxRate();
         return script.common.run(script, out, err, args);
     }

@@ -112,7 +112,7 @@ public class Lab implements Callable<Integer> {
     public Cli.Common common = new Cli.Common();
 
     /** Has the answers to a mystery. */
-    InputStream answers = System.in;
+    public InputStream answers = System.in;
 
     public static void main(String... args) {
         ReleasablePipe.install();

@@ -17,8 +17,6 @@ import scripts.lib.core.cli.TerminalWidth;
 
 /**
  * The entry point of the release JAR, which runs any command: {@code java -jar kraft-lab.jar COMMAND [OPTION...]}.
- *
- * <p>The launcher also builds this file, so that all commands share one compilation of the library.
  */
 public final class AllCommands {
     private static final List<String> HELP_WORDS = List.of("help", "--help", "-h");

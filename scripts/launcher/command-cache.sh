@@ -67,7 +67,10 @@ locate_cache_entry() {
 # Adds the files that JBang builds the script from.
 add_script_inputs() {
   local script='' text=''
-  if [[ -n $kl_main_class ]]; then
+  if [[ $kl_build_name == _standalone ]]; then
+    kl_inputs+=("$kl_build_ref" "$kl_repo"/scripts/*.java)
+    return
+  elif [[ -n $kl_main_class ]]; then
     add_library_inputs
     return
   fi

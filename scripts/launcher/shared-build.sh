@@ -1,30 +1,40 @@
 # shellcheck shell=bash
-# Lets all commands in scripts/ share one build, so that the library is compiled only once.
+# Lets the commands in scripts/ share two builds: one of the standalone scripts, and one of all the others.
 #
-# JBang builds scripts/all/AllCommands.java, which includes every entry script. The launcher then turns the java command
-# of that build into the one of a single command, as JBang would from the command's alias in the catalog.
+# JBang builds a file in scripts/all/ that includes those scripts. The launcher then turns the java command of that
+# build into the one of a single command, as JBang would from the command's alias in the catalog.
 
 kl_build_name=''  # The name of the build in the cache.
 kl_build_ref=''   # The alias or file that JBang builds.
-kl_main_class=''  # The command's class in the shared build. It is empty if the command has a build of its own.
+kl_main_class=''  # The command's class in a shared build. It is empty if the command has a build of its own.
 kl_list=()        # The result of read_list_field.
 
-kl_shared_script=scripts/all/AllCommands.java
+kl_library_build=scripts/all/LibraryCommands.java
+kl_standalone_build=scripts/all/StandaloneScripts.java
 
 choose_build() {
-  local entry_script='^scripts/([[:alnum:]]+)[.]java$'
+  local entry_script='^scripts/([[:alnum:]]+)[.]java$' script='' standalone=''
   kl_build_name=$kl_alias
   kl_build_ref=$kl_ref
 
-  [[ -f $kl_repo/$kl_shared_script ]] && has_field "$kl_alias" script-ref || return 0
+  [[ -f $kl_repo/$kl_library_build ]] && has_field "$kl_alias" script-ref || return 0
   [[ ${BASH_REMATCH[1]} =~ $entry_script ]] || return 0
 
-  kl_main_class=scripts.${BASH_REMATCH[1]}
-  kl_build_name=_all  # No command's name contains an underscore.
-  kl_build_ref=$kl_repo/$kl_shared_script
+  script=${BASH_REMATCH[1]}
+  kl_main_class=scripts.$script
+
+  # No command's name contains an underscore.
+  IFS= read -r -d '' standalone 2> /dev/null < "$kl_repo/$kl_standalone_build"
+  if [[ $standalone == *" ../$script.java"* ]]; then
+    kl_build_name=_standalone
+    kl_build_ref=$kl_repo/$kl_standalone_build
+  else
+    kl_build_name=_all
+    kl_build_ref=$kl_repo/$kl_library_build
+  fi
 }
 
-# If kl_command starts the shared build, gives it the JVM options, the class and the arguments of the user's command.
+# If kl_command starts a shared build, gives it the JVM options, the class and the arguments of the user's command.
 apply_alias() {
   [[ -n $kl_main_class ]] || return 0
   local java=${kl_command[0]} last=$((${#kl_command[@]} - 1))

@@ -2,6 +2,7 @@
 //SOURCES PowerOff.sources.java
 //SOURCES ExperimentCluster.sources.java
 //SOURCES Outage.sources.java
+//SOURCES Watcher.sources.java
 //SOURCES ProbeCluster.sources.java
 //SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties
@@ -44,9 +45,6 @@
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/EventSink.java
-//SOURCES ../lib/core/kafka/AffectedPartition.java
-//SOURCES ../lib/core/kafka/BrokerState.java
-//SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
@@ -83,18 +81,4 @@
 //SOURCES ../lib/faults/node/CommandEvidence.java
 //SOURCES ../lib/faults/node/Faults.java
 //SOURCES ../lib/faults/node/LinkFaultInjector.java
-//SOURCES ../lib/steps/watchisr/AdminPoll.java
-//SOURCES ../lib/steps/watchisr/Finding.java
-//SOURCES ../lib/steps/watchisr/Findings.java
 //SOURCES ../lib/steps/watchisr/IsrEvents.java
-//SOURCES ../lib/steps/watchisr/Poller.java
-//SOURCES ../lib/steps/watchisr/Recovery.java
-//SOURCES ../lib/steps/watchisr/RecoveryTracker.java
-//SOURCES ../lib/steps/watchisr/ReplicaCounts.java
-//SOURCES ../lib/steps/watchisr/Snapshot.java
-//SOURCES ../lib/steps/watchisr/StateText.java
-//SOURCES ../lib/steps/watchisr/TopicReader.java
-//SOURCES ../lib/steps/watchisr/Until.java
-//SOURCES ../lib/steps/watchisr/WatchSettings.java
-//SOURCES ../lib/steps/watchisr/WatchedTopics.java
-//SOURCES ../lib/steps/watchisr/Watcher.java

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.steps.watchisr.Snapshot;

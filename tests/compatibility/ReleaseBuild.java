@@ -21,8 +21,10 @@ import support.TestCluster.Run;
 final class ReleaseBuild {
     private static final int TIMEOUT_MINUTES = 5;
 
-    /** This script reads the options of all other scripts, so its jar contains all of them and the catalog. */
-    private static final String SCRIPT = "scripts/Completion.java";
+    private static final String ALL_COMMANDS = "scripts/all/AllCommands.java";
+
+    /** In a release without the file above, this script's jar contains all other scripts and the catalog. */
+    private static final String COMPLETION = "scripts/Completion.java";
 
     private final String commit;
     private final Path jar;
@@ -74,10 +76,11 @@ final class ReleaseBuild {
     private static List<String> build(Path sources) throws IOException, InterruptedException {
         String cache = "JBANG_CACHE_DIR=" + sources.resolve("jbang-cache");
         String jbang = Repository.ROOT.resolve("jbang").toString();
-        run(sources, "env", cache, jbang, "build", SCRIPT).exits(0);
+        String script = Files.exists(sources.resolve(ALL_COMMANDS)) ? ALL_COMMANDS : COMPLETION;
+        run(sources, "env", cache, jbang, "build", script).exits(0);
 
         Run info =
-                run(sources, "env", cache, jbang, "info", "classpath", SCRIPT).exits(0);
+                run(sources, "env", cache, jbang, "info", "classpath", script).exits(0);
         return List.of(info.out().strip().split(File.pathSeparator));
     }
 

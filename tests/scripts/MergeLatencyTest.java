@@ -9,6 +9,7 @@ import java.util.*;
 import org.HdrHistogram.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Tests merge-latency with logs whose histograms are known. */
@@ -132,5 +133,13 @@ class MergeLatencyTest {
             service          0     -     -     -     -      -       -     -
             failed           1  1.50  1.50  1.50  1.50   1.50    1.50  1.50
             """, run.exits(0).out());
+    }
+
+    @Test
+    void anotherProgramsFileIsNotReplacedByPercentiles(@TempDir Path directory) throws Exception {
+        Path theirs = Files.writeString(directory.resolve("thesis"), "theirs");
+
+        assertThrows(Cli.Exit.class, () -> MergeLatency.requireReplaceable(theirs, "Value", "--percentiles"));
+        assertEquals("theirs", Files.readString(theirs));
     }
 }

@@ -24,6 +24,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.common.connection.QuorumLossTest;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
@@ -33,12 +34,12 @@ import toolkit.EventSchema;
 
 /** Tests probe on real nodes, healthy and with a node killed; nothing of it is left, also of what hung. */
 @Tag("faults")
-class ProbeTest {
-    static final String TOPIC = "probed";
-    static final Instant LONG_AGO = Instant.now().minus(Duration.ofHours(2));
+public class ProbeTest {
+    public static final String TOPIC = "probed";
+    public static final Instant LONG_AGO = Instant.now().minus(Duration.ofHours(2));
 
     /** All that a probe could leave. */
-    record State(
+    public record State(
             Set<String> topics,
             Set<String> groups,
             Set<String> transactionalIds,
@@ -48,7 +49,7 @@ class ProbeTest {
         private static final int LIST_OFFSETS_TIMEOUT_MS = 5_000;
 
         /** Starts over if a topic is deleted between two requests, which causes an error or a timeout. */
-        static State now() throws Exception {
+        public static State now() throws Exception {
             long deadlineNanos = System.nanoTime() + TestCluster.PATIENCE.toNanos();
             while (true) {
                 try {
@@ -112,8 +113,8 @@ class ProbeTest {
     }
 
     /** A probe's answers. */
-    record Asked(List<ProbeAnswer> answers) {
-        static Asked probe(String own, String... args) throws Exception {
+    public record Asked(List<ProbeAnswer> answers) {
+        public static Asked probe(String own, String... args) throws Exception {
             ProbeCluster script = new ProbeCluster();
             script.common.configure(
                     script,
@@ -127,14 +128,14 @@ class ProbeTest {
         }
 
         /** The outcomes of a question by node. */
-        Map<Integer, String> of(String question) {
+        public Map<Integer, String> of(String question) {
             return answers.stream()
                     .filter(a -> a.question().equals(question))
                     .collect(
                             Collectors.toMap(ProbeAnswer::node, a -> a.outcome().toString()));
         }
 
-        ProbeAnswer of(String question, int node) {
+        public ProbeAnswer of(String question, int node) {
             return answers.stream()
                     .filter(a -> a.question().equals(question) && a.node() == node)
                     .findFirst()
@@ -200,7 +201,7 @@ class ProbeTest {
     }
 
     /** Gives a healthy cluster the topic, and what a probe leaves. */
-    static void probeAll() throws Exception {
+    public static void probeAll() throws Exception {
         TestCluster.healthy();
         deleteGroups();
         // coordinatedBy needs every broker to coordinate some groups, even if an earlier test restarted it.
@@ -238,7 +239,7 @@ class ProbeTest {
     }
 
     /** The records of a named topic stay, and can be told. */
-    static void onlyMarkedRecordsCame(State before) throws Exception {
+    public static void onlyMarkedRecordsCame(State before) throws Exception {
         TestCluster.await("only records in " + TOPIC, () -> {
             State s = State.now();
             return s.topics.equals(before.topics)
@@ -336,7 +337,7 @@ class ProbeTest {
     }
 
     /** A name of the probe's own, made up then, whose coordinator as a group is a broker. */
-    static String coordinatedBy(int broker, Instant then) throws Exception {
+    public static String coordinatedBy(int broker, Instant then) throws Exception {
         try (Admin admin = TestCluster.admin()) {
             var partitions = admin.describeTopics(List.of("__consumer_offsets"))
                     .allTopicNames()

@@ -18,6 +18,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
@@ -26,8 +27,18 @@ import support.Repository;
 class ArchitectureTest {
     private static final Path SCRIPTS = Repository.ROOT.resolve("scripts");
     private static final Path LIB = SCRIPTS.resolve("lib");
+    private static final Path SOURCE_LISTS = SCRIPTS.resolve("sources");
     private static final List<String> AREAS_BOTTOM_UP = List.of(
-            "core", "cluster", "faults", "clients", "checks", "analysis", "teaching", "experiments", "crashtest");
+            "core",
+            "steps",
+            "cluster",
+            "faults",
+            "clients",
+            "checks",
+            "analysis",
+            "teaching",
+            "experiments",
+            "crashtest");
     private static final String STANDALONE =
             "(?:CreateTopic|PerfTest|FindController|KillNode|WatchIsr|ResilientProducer)";
 
@@ -101,25 +112,53 @@ class ArchitectureTest {
     }
 
     @Test
-    void libraryImportsNoEntryScriptExceptTheStandaloneOnes() throws IOException {
-        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.|" + STANDALONE + "\\b)\\w+"));
+    void theLibraryNeverUsesAScript() throws IOException {
+        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.)\\S+|\\bscripts\\.[A-Z]\\w*"));
     }
 
+    /** Entry scripts share a package with the standalone scripts, so they would need no import. */
     @Test
-    void libraryUsesOnlyItsOwnExitClass() throws IOException {
-        assertEquals(List.of(), find(LIB, STANDALONE + "\\.(?:Exit\\b|\\*)"));
+    void nothingInScriptsUsesAStandaloneScript() throws Exception {
+        Map<String, Set<String>> users = new TreeMap<>(SourceForm.dependencies(SourceForm.below(SCRIPTS)));
+        users.values().forEach(used -> used.removeIf(name -> !name.matches("scripts\\." + STANDALONE)));
+        users.values().removeIf(Set::isEmpty);
+
+        assertEquals(Map.of(), users);
     }
 
-    @Test
-    void entryScriptsCatchOnlyTheLibrarysExitClass() throws IOException {
-        assertEquals(List.of(), find(SCRIPTS, "catch \\([^)]*" + STANDALONE + "\\.Exit\\b"));
-    }
-
+    /** Completion only lists the options. Everything else calls the engines. */
     @Test
     void otherCodeNeverRunsAStandaloneCommand() throws IOException {
-        Pattern command = Pattern.compile("new (" + STANDALONE + ")\\(|" + STANDALONE + "(\\.|::)(run|main)\\b");
+        Pattern command = Pattern.compile("\\b(" + STANDALONE + "Command)\\b");
+        BiPredicate<Path, MatchResult> isOutside =
+                (file, match) -> !file.endsWith(match.group(1) + ".java") && !file.endsWith("Completion.java");
 
-        assertEquals(List.of(), find(SCRIPTS, command, (file, match) -> !file.endsWith(match.group(1) + ".java")));
+        assertEquals(List.of(), find(SCRIPTS, command, isOutside.and((file, match) -> !file.startsWith(SOURCE_LISTS))));
+    }
+
+    @Test
+    void filesDoNotNeedEachOther() throws Exception {
+        assertEquals(List.of(), SourceForm.cycles(SourceForm.dependencies(SourceForm.below(SCRIPTS))));
+    }
+
+    @Test
+    void classesWithTheSameNameNeitherHideNorFakeACycle(@TempDir Path directory) throws Exception {
+        Map<String, String> sources = Map.of(
+                "a/Owner", "package a; class Owner { Part part; }",
+                "a/Part", "package a; class Part { Owner owner; }",
+                "b/Part", "package b; class Part { Owner owner; }",
+                "b/Owner", "package b; import c.Part; class Owner { Part part; }",
+                "c/Part", "package c; class Part { d.User user; }",
+                "d/User", "package d; import c.*; class User { Part part; }");
+        for (var source : sources.entrySet()) {
+            Path file = directory.resolve(source.getKey() + ".java");
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, source.getValue());
+        }
+
+        assertEquals(
+                List.of("a.Owner a.Part", "c.Part d.User"),
+                SourceForm.cycles(SourceForm.dependencies(SourceForm.below(directory))));
     }
 
     @ParameterizedTest

@@ -435,7 +435,7 @@ class LauncherTest extends LauncherFixture {
         Map<String, String> environment = new HashMap<>(withInstalledJBang("keeps-files"));
         environment.put("JAVA_HOME", "");
 
-        Path sharedBuild = Files.createDirectories(repo.resolve("scripts/all")).resolve("AllCommands.java");
+        Path sharedBuild = Files.createDirectories(repo.resolve("scripts/all")).resolve("LibraryCommands.java");
         Files.createFile(sharedBuild);
 
         try {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import support.JBangJar;
 import support.Repository;
 
-/** Tests that the launcher builds all commands at once, and then starts each of them as its alias says. */
+/** Tests that the launcher builds many commands at once, and then starts each of them as its alias says. */
 @Tag("slow")
 @Tag("processes")
 class SharedBuildTest extends LauncherFixture {
@@ -57,13 +57,36 @@ class SharedBuildTest extends LauncherFixture {
         }
     }
 
+    @Test
+    void aStandaloneScriptRunsFromItsOwnFileWithoutTheLibrary() throws Exception {
+        Path clone = cloneWithTwoCommands("standalone");
+        Files.writeString(clone.resolve("scripts/all/StandaloneScripts.java"), """
+            //SOURCES ../Second.java
+            //MAIN scripts.Second
+            class StandaloneScripts {}
+            """);
+        Files.writeString(clone.resolve("scripts/First.java"), "The library doesn't compile.");
+        String launcher = clone.resolve("jbang").toString();
+
+        Ended original = run(Map.of(), "", launcher, "second");
+        assertEquals("set [from the alias]", original.out(), original.err());
+
+        Path script = clone.resolve("scripts/Second.java");
+        Files.writeString(script, Files.readString(script).replace("+ \" \" +", "+ \" edited \" +"));
+        Ended edited = run(Map.of(), "", launcher, "second");
+        assertEquals("set edited [from the alias]", edited.out(), edited.err());
+    }
+
     /** The launcher reads the catalog with regular expressions, so compare its result with that of a JSON parser. */
     @Test
     void everyRealCommandGetsTheOptionsAndArgumentsOfItsAlias() throws Exception {
         Path clone = temp.resolve("real catalog");
         copyLauncherTo(clone);
         Path catalog = Files.copy(Repository.ROOT.resolve("jbang-catalog.json"), clone.resolve("jbang-catalog.json"));
-        Files.createFile(Files.createDirectories(clone.resolve("scripts/all")).resolve("AllCommands.java"));
+        Files.createDirectories(clone.resolve("scripts/all"));
+        for (String build : List.of("scripts/all/LibraryCommands.java", "scripts/all/StandaloneScripts.java")) {
+            Files.copy(Repository.ROOT.resolve(build), clone.resolve(build));
+        }
         Map<String, String> environment =
                 Map.of("JAVA_HOME", javaThatPrintsItsArguments().toString());
 
@@ -79,7 +102,10 @@ class SharedBuildTest extends LauncherFixture {
             if (fields.get("runtime-options") instanceof List<?> options) {
                 expected.addAll(options);
             }
-            expected.addAll(List.of("-classpath", "/", ContractTest.className(alias.file())));
+            expected.addAll(List.of(
+                    "-classpath",
+                    SourceFormTest.steps().contains(alias.file()) ? "/." : "/",
+                    ContractTest.className(alias.file())));
             expected.addAll(alias.arguments());
             expected.add("typed");
 
@@ -116,9 +142,9 @@ class SharedBuildTest extends LauncherFixture {
         Files.writeString(clone.resolve("jbang-catalog.json"), TWO_COMMANDS);
 
         Path scripts = clone.resolve("scripts");
-        Files.writeString(Files.createDirectories(scripts.resolve("all")).resolve("AllCommands.java"), """
-            //SOURCES ../*.java
-            class AllCommands {
+        Files.writeString(Files.createDirectories(scripts.resolve("all")).resolve("LibraryCommands.java"), """
+            //SOURCES ../First.java ../Second.java
+            class LibraryCommands {
                 public static void main(String... args) {}
             }
             """);
@@ -150,7 +176,8 @@ class SharedBuildTest extends LauncherFixture {
         executable(Files.createDirectories(home.resolve("bin")).resolve("java"), """
             #!/bin/sh
             case "$*" in
-              *dev.jbang.Main*AllCommands.java) printf "'%s' -classpath / AllCommands" "$0"; exit 255 ;;
+              *dev.jbang.Main*LibraryCommands.java) printf "'%s' -classpath / Any" "$0"; exit 255 ;;
+              *dev.jbang.Main*StandaloneScripts.java) printf "'%s' -classpath /. Any" "$0"; exit 255 ;;
               *) printf '%s\\n' "$@" ;;
             esac
             """);

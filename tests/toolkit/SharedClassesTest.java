@@ -19,7 +19,7 @@ class SharedClassesTest {
             "ArgumentExpander AwakeClock Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
                     + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
                     + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
-                    + " Secrets StandardStream TerminalWidth";
+                    + " Secrets StandardStream TerminalWidth TextDecoder";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -31,7 +31,7 @@ class SharedClassesTest {
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
             + " QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
-        "WatchIsr, ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
+        "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumSample QuorumStatus Reassignments StatusArea",
         "ResilientProducer, ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"

@@ -16,10 +16,17 @@ class SourceForm {
     final Set<String> names = new TreeSet<>();
     int nestedConditionals;
     private final Set<String> ownTypes = new HashSet<>();
+    private final Set<String> qualifiedNames = new HashSet<>();
+    private final String packageName;
+    private final List<String> imports;
 
     private SourceForm(CompilationUnitTree unit) throws Exception {
         file = Path.of(unit.getSourceFile().toUri());
         text = Files.readString(file);
+        packageName = String.valueOf(unit.getPackageName());
+        imports = unit.getImports().stream()
+                .map(each -> each.getQualifiedIdentifier().toString())
+                .toList();
         new Scanner().scan(unit, null);
         names.removeAll(ownTypes);
     }
@@ -66,6 +73,14 @@ class SourceForm {
         }
 
         @Override
+        public Void visitMemberSelect(MemberSelectTree select, Void nothing) {
+            if (Character.isUpperCase(select.getIdentifier().charAt(0))) {
+                qualifiedNames.add(select.toString());
+            }
+            return super.visitMemberSelect(select, nothing);
+        }
+
+        @Override
         public Void visitConditionalExpression(ConditionalExpressionTree conditional, Void nothing) {
             if (isInConditional(getCurrentPath().getParentPath())) nestedConditionals++;
             return super.visitConditionalExpression(conditional, nothing);
@@ -83,17 +98,34 @@ class SourceForm {
         }
     }
 
-    /** Returns the groups of files that need each other, each in order. */
-    static List<String> cycles(Collection<SourceForm> sources) {
-        Map<String, Set<String>> needs = new TreeMap<>();
+    /** Returns the other sources that each source uses. All names are qualified, because many simple names repeat. */
+    static Map<String, Set<String>> dependencies(Collection<SourceForm> sources) {
         Set<String> types = sources.stream().map(SourceForm::type).collect(Collectors.toSet());
+        Map<String, Set<String>> needs = new TreeMap<>();
         for (SourceForm source : sources) {
-            Set<String> needed = new TreeSet<>(source.names);
+            Set<String> needed = source.candidates();
             needed.retainAll(types);
             needed.remove(source.type());
             needs.put(source.type(), needed);
         }
-        return cycles(needs);
+        return needs;
+    }
+
+    /** Returns the types that the names can mean. An import of a single type hides the packages' types. */
+    private Set<String> candidates() {
+        Set<String> candidates = new TreeSet<>(qualifiedNames);
+        Set<String> unresolved = new HashSet<>(names);
+        List<String> prefixes = new ArrayList<>(List.of(packageName + "."));
+        for (String imported : imports) {
+            String simpleName = imported.substring(imported.lastIndexOf('.') + 1);
+            if (simpleName.equals("*")) {
+                prefixes.add(imported.replace("*", ""));
+            }
+            unresolved.remove(simpleName);
+        }
+
+        prefixes.forEach(prefix -> unresolved.forEach(name -> candidates.add(prefix + name)));
+        return candidates;
     }
 
     /** Returns each group of names that depend on each other, directly or indirectly, as one sorted string. */
@@ -121,6 +153,6 @@ class SourceForm {
     }
 
     private String type() {
-        return file.getFileName().toString().replace(".java", "");
+        return packageName + "." + file.getFileName().toString().replace(".java", "");
     }
 }

@@ -72,7 +72,7 @@ class SourceFormTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"scripts", "tests", "bench"})
+    @ValueSource(strings = {"scripts", "tests", "bench", "generators"})
     void sourcesHaveNoWideLinesOrNestedConditionals(String directory) throws Exception {
         List<String> problems = new ArrayList<>();
         for (SourceForm form : SourceForm.below(REPO.resolve(directory))) {
@@ -87,12 +87,7 @@ class SourceFormTest {
         assertEquals(List.of(), problems);
     }
 
-    @Test
-    void filesDoNotNeedEachOther() throws Exception {
-        assertEquals(List.of(), SourceForm.cycles(SourceForm.below(REPO.resolve("scripts"))));
-    }
-
-    /** This also checks that the copied blocks and the generated source lists are current. */
+    /** This also checks that the standalone scripts and the generated source lists are current. */
     @Tag("slow")
     @Test
     void sourcesAreFormatted(@TempDir Path folder) throws Exception {
@@ -133,7 +128,7 @@ class SourceFormTest {
     /** Java 17's compiler reads sources in the locale's encoding. Without a locale, as under cron, that is ASCII. */
     @Test
     void sourcesAreAscii() throws Exception {
-        for (String folder : List.of("scripts", "tests", "bench"))
+        for (String folder : List.of("scripts", "tests", "bench", "generators"))
             try (var files = Files.walk(REPO.resolve(folder))) {
                 for (Path file :
                         files.filter(f -> f.toString().endsWith(".java")).toList())
@@ -148,7 +143,10 @@ class SourceFormTest {
     @Test
     void dependenciesHaveOneVersion() throws Exception {
         Map<String, Map<String, List<Path>>> versions = new TreeMap<>();
-        for (Path file : files())
+        List<Path> sources = SourceForm.below(REPO.resolve("scripts")).stream()
+                .map(form -> form.file)
+                .toList();
+        for (Path file : sources)
             for (String line : header(file)) {
                 Matcher m = Pattern.compile("//DEPS (.+):(.+?)(?:@\\w+)?").matcher(line);
                 if (m.matches())

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.*;
 import scripts.CompareSettings;
 import scripts.FindController;
 import scripts.PerfTest;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import support.TestCluster;
 
 /** Proves that a property that clients would ignore is named, with the one that was probably meant. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.KillNode;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.QuorumStatus;
 import scripts.lib.core.observer.ClusterObserver;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.FindController;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.kafka.PortState;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.CreateTopic;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.util.ExitCodes.Exit;

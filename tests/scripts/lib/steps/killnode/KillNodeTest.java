@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.KillNode;
-import scripts.ReachTest;
+import scripts.common.connection.ReachTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Runner;

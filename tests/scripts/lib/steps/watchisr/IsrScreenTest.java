@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.EscapeTest;
+import scripts.common.commandline.EscapeTest;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.kafka.QuorumStatus;
 import support.PlantedIncident;

@@ -1,0 +1,221 @@
+package scripts.common.commandline;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.*;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.*;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.*;
+import java.util.regex.Pattern;
+import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import scripts.KillNode;
+import scripts.MergeLatency;
+import scripts.Nodes;
+import scripts.Outages;
+import scripts.Report;
+import scripts.lib.checks.delivery.LedgerReader;
+import scripts.lib.checks.delivery.ProducerLedger;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.core.events.Event;
+import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.experiments.matrix.MatrixFolder;
+import scripts.lib.experiments.matrix.MatrixKind;
+import scripts.lib.experiments.scenario.LabScenario;
+import support.PlantedBrokers;
+import support.Repository;
+import support.TestCluster;
+import toolkit.ContractTest;
+
+/** Takes what earlier releases took and made, word for word: tests/released has a folder for each of them. */
+class ReleasedTest {
+    private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
+
+    @TempDir
+    Path temp;
+
+    /** Returns the files or folders of a name, of each release that has one. */
+    private static List<Path> all(String name) throws IOException {
+        try (Stream<Path> releases = Files.list(Repository.ROOT.resolve("tests/released"))) {
+            return releases.map(release -> release.resolve(name))
+                    .filter(Files::exists)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static List<Path> commandLines() throws IOException {
+        return all("commands.txt");
+    }
+
+    static List<Path> scenarios() throws IOException {
+        return all("scenario.txt");
+    }
+
+    static List<Path> runs() throws IOException {
+        return all("run");
+    }
+
+    static List<Path> matrices() throws IOException {
+        return all("matrix");
+    }
+
+    static List<Path> clusters() throws IOException {
+        return all("cluster");
+    }
+
+    /** Returns the words of a command line as a shell splits it. */
+    private static List<String> words(String line) {
+        return WORD.matcher(line)
+                .results()
+                .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("commandLines")
+    void commandLinesAreTaken(Path file) throws Exception {
+        Map<String, ContractTest.Alias> aliases = new HashMap<>();
+        ContractTest.aliases().forEach(alias -> aliases.put(alias.name(), alias));
+        List<String> refused = new ArrayList<>();
+        for (String line : Files.readAllLines(file)) {
+            if (line.isEmpty() || line.startsWith("#")) continue;
+            List<String> words = words(line);
+            ContractTest.Alias alias = aliases.get(words.remove(0));
+            words.addAll(0, alias.arguments());
+            try {
+                ContractTest.configure(alias.instance(), words);
+            } catch (InvocationTargetException e) {
+                refused.add(line + ": " + e.getCause().getMessage());
+            }
+        }
+        assertEquals(List.of(), refused);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("scenarios")
+    void scenariosAreRead(Path file) throws Exception {
+        List<String> lines = Files.readAllLines(file);
+        assertFalse(LabScenario.parse("released", lines, LabRun.messages("en"), ClusterRoles.CLASSIC)
+                .actions
+                .isEmpty());
+    }
+
+    @Test
+    void killNodeTakesNodesFromStdin() throws Exception {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream("\ufeff2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
+        try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            String[] args = {"-", "3", "--dry-run", "--json", "--runtime", "external", "-b", brokers.address()};
+
+            var forecast = TestCluster.run(KillNode::run, args).exits(0).event("forecast");
+
+            assertEquals(List.of(2, 1, 3), new Event(forecast).ids("nodes"));
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    // ---- A run, and a cluster ----
+
+    private static Path copy(Path from, Path to, String home) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = to.resolve(from.relativize(file).toString());
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace("{home}", home));
+            }
+        }
+        return to;
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("runs")
+    void runsAreReadAndTheirPageIsReplaced(Path released) throws Exception {
+        Path run = copy(released, temp.resolve("run"), "");
+        Path page = run.resolve("report.html");
+        long before = Files.size(page);
+        TestCluster.run(Report::run, run.toString()).exits(0);
+        assertTrue(Files.size(page) > 10 * before, "the page is as it was");
+        String events = run.resolve("events.jsonl").toString();
+        TestCluster.Run outages = TestCluster.run(Outages::run, events).exits(0);
+        assertTrue(outages.out().contains("pause node 1"), outages.out());
+        TestCluster.run(MergeLatency::run, run.resolve("perf.hlog").toString()).exits(0);
+        List<ProducerLedger> ledgers =
+                LedgerReader.read(run.resolve("ledger.jsonl").toFile());
+        assertEquals(1, ledgers.size());
+        assertFalse(ledgers.get(0).open, "its last line is not known");
+    }
+
+    @Test
+    void aCrashTestWithoutAHistoryKeepsItsVerdict() throws Exception {
+        Path run = copy(Repository.ROOT.resolve("tests/released/a52463e/crash-test"), temp.resolve("run"), "");
+        Event verdict = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
+
+        TestCluster.run(Report::run, run.toString()).exits(0);
+
+        String page = Files.readString(run.resolve("report.html"));
+        assertTrue(page.contains(verdict.text("text")) && page.contains("Rejected write"), page);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("matrices")
+    void matricesAreRead(Path released) throws Exception {
+        Path matrix = copy(released, temp.resolve("matrix"), "");
+        for (MatrixKind kind : MatrixKind.values()) {
+            MatrixFolder folder = new MatrixFolder(matrix, kind);
+            assertEquals(0, folder.readRuns(), "damaged lines of " + kind);
+            assertEquals(Files.exists(folder.lines), !folder.runs().isEmpty());
+        }
+    }
+
+    /** A umask of 002 lets the group write everywhere, which was not corrected. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("clusters")
+    void clustersAreKnownAndClosedToTheGroup(Path released) throws Exception {
+        Path data = copy(released, temp.resolve("cluster"), temp.toString());
+        Path node = data.resolve("kafka01");
+        List<Path> decisive = List.of(data, node, node.resolve("node.json"));
+        openToGroup(decisive);
+        TestCluster.Run nodes = TestCluster.run(Nodes::run, "--runtime", "embedded", "--data-dir", data.toString());
+        assertTrue(nodes.out().contains("kafka01"), nodes.toString());
+        assertClosed(decisive);
+        openToGroup(decisive);
+        TestCluster.Run down = TestCluster.cluster(data, "down");
+        assertEquals("Nothing was running.\n", down.out(), down.toString());
+        assertClosed(List.of(data, node));
+        TestCluster.cluster(data, "delete").exits(0);
+        assertFalse(Files.exists(node));
+    }
+
+    private static void openToGroup(List<Path> paths) throws IOException {
+        for (Path path : paths) Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwxr-x"));
+    }
+
+    private static void assertClosed(List<Path> paths) throws IOException {
+        for (Path path : paths) {
+            assertFalse(Files.getPosixFilePermissions(path).contains(PosixFilePermission.GROUP_WRITE), path.toString());
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package scripts.crashtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import scripts.Report;
+import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.events.Event;
+import scripts.lib.crashtest.history.HistoryFile;
+import scripts.lib.crashtest.options.ArgumentFiles;
+import scripts.lib.crashtest.options.CrashTestOptions;
+import scripts.lib.crashtest.report.ResultBuilder;
+import scripts.lib.crashtest.report.ResultJson;
+import scripts.lib.crashtest.run.Families;
+import support.Repository;
+import support.TestCluster;
+
+/** Reads the histories and the option files that earlier releases of crash-test wrote or accepted. */
+class ReleasedHistoryTest {
+    private static final Path RELEASE = Repository.ROOT.resolve("tests/released/7785764");
+
+    /** The file has a line for each kind of entry, and for each constant of an enum. */
+    @Test
+    void everyEntryKeepsItsNamesAndValues(@TempDir Path copy) throws Exception {
+        try (HistoryFile file = new HistoryFile(copy, Families.CODEC, new Secrets())) {
+            HistoryFile.read(RELEASE.resolve("entries"), Families.CODEC).replay((entry, period) -> file.accept(entry));
+        }
+
+        List<String> released = Files.readAllLines(RELEASE.resolve("entries").resolve(HistoryFile.NAME));
+        List<String> written = Files.readAllLines(copy.resolve(HistoryFile.NAME));
+        assertEquals(released.size(), written.size());
+        for (int line = 0; line < released.size(); line++) {
+            Map<String, Object> expected = JSON.std.mapFrom(released.get(line));
+            Map<String, Object> actual = new HashMap<>(JSON.std.mapFrom(written.get(line)));
+            actual.keySet().retainAll(expected.keySet());
+            assertEquals(expected, actual);
+        }
+    }
+
+    @Test
+    void aByteOrderMarkHidesNoEntry(@TempDir Path copy) throws Exception {
+        String text = Files.readString(RELEASE.resolve("entries").resolve(HistoryFile.NAME));
+        Files.writeString(copy.resolve(HistoryFile.NAME), "\ufeff" + text);
+        List<Object> entries = new ArrayList<>();
+
+        HistoryFile.read(copy, Families.CODEC).replay((entry, period) -> entries.add(entry));
+
+        assertEquals(text.lines().count(), entries.size());
+    }
+
+    @Test
+    void aServedReportKnowsEveryEventOfARun() throws Exception {
+        String run = RELEASE.resolve("crash-test-ids").toString();
+        TestCluster.Child server = TestCluster.child(Report.class, "--serve", "--port", "0", run);
+
+        TestCluster.await(
+                "the page", () -> !server.process().isAlive() || server.text().contains("is running"));
+
+        try {
+            URI address = URI.create(server.text()
+                    .lines()
+                    .filter(line -> line.startsWith("http"))
+                    .findFirst()
+                    .orElseThrow());
+            Event data = new Event(JSON.std.mapFrom(
+                    new GZIPInputStream(address.resolve("data").toURL().openStream())));
+
+            assertEquals(Map.of(), data.objects("runs").get(0).value("undrawn"));
+        } finally {
+            server.interrupt();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "7785764/crash-test-ids",
+                "7785764/crash-test-records",
+                "61cc165/crash-test-calls",
+                "18f7ec8/crash-test-traces",
+                "a9c9444/crash-test-timeouts",
+                "2b2f54e/crash-test-keyed"
+            })
+    void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
+        Path run = RELEASE.resolveSibling(name);
+        Event stored = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
+
+        Event judged = judge(run);
+
+        assertEquals(stored.text("verdict"), judged.text("verdict"));
+        assertEquals(stored.list("firstLost"), judged.list("firstLost"));
+        assertEquals(stored.list("crashPoints"), judged.list("crashPoints"));
+        assertEquals(countsOfRows(stored), countsOfRows(judged));
+        for (String count : List.of("input", "lost", "duplicated", "wrong")) {
+            assertEquals(stored.whole(count), judged.whole(count), count);
+        }
+
+        // Release 7785764 didn't store a table of calls.
+        if (!run.startsWith(RELEASE)) {
+            assertEquals(stored.list("calls"), judged.list("calls"));
+        }
+    }
+
+    /** The table has 6 rows for 88 records, so it would fail if it were checked as a journal. */
+    @Test
+    void aStoredKeyedTableIsStillJudgedByItsKeys() throws Exception {
+        Event judged = judge(RELEASE.resolveSibling("2b2f54e/crash-test-keyed"));
+
+        assertEquals("pass", judged.text("verdict"));
+        assertEquals(0, judged.whole("staleRows"));
+        assertEquals(Map.of("the sink", 6), judged.value("outputs"));
+    }
+
+    private static Event judge(Path run) throws Exception {
+        Map<String, Object> fields = ResultJson.write(
+                        ResultBuilder.from(Families.judge(HistoryFile.read(run, Families.CODEC))))
+                .asMap();
+        return new Event(JSON.std.mapFrom(JSON.std.asString(fields)));
+    }
+
+    private static List<String> countsOfRows(Event verdict) {
+        return verdict.objects("faults").stream()
+                .map(row -> row.text("result") + " " + row.whole("lost") + " " + row.whole("duplicated"))
+                .toList();
+    }
+
+    @Test
+    void aFileWithOptionsGivesTheSameArguments() {
+        List<String> arguments = ArgumentFiles.expand(
+                List.of("@" + RELEASE.resolve("options.txt")),
+                new CommandLine(new CrashTestOptions()).getCommandSpec());
+
+        assertEquals(
+                "--input|orders|--output|invoices|--output-command|cat {state}/rows|--rate|5|--scenario|steps.txt|--"
+                        + "|/usr/bin/python3|dual_write.py|{state}|invoices",
+                String.join("|", arguments));
+    }
+}

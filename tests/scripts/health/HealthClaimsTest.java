@@ -1,0 +1,299 @@
+package scripts.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import support.HealthAdvice;
+import support.PlainCluster;
+import support.PlainCluster.Port;
+import support.RestartTrial;
+import support.SoundCluster;
+import support.TestCluster;
+
+/**
+ * Breaks a real cluster of three nodes with a dynamic quorum, in one way at a time. Each test kills the nodes that
+ * health calls safe to restart, and then follows the advice. The cluster must be healthy after each test.
+ */
+@Tag("shapes")
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class HealthClaimsTest {
+    private static final int[] NODES = {1, 2, 3};
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+    private static final Port[] LISTENERS = {Port.CLIENT, Port.TLS, Port.INTERNAL, Port.CONTROLLER};
+    private static final String STORE_PASSWORD = "test-only";
+
+    private final Path directory = TestCluster.HOME.resolve("health-claims");
+    private final String clusterId = PlainCluster.newId();
+    private PlainCluster nodes;
+    private SoundCluster cluster;
+    private SoundCluster overTls;
+    private RestartTrial trial;
+    private Admin admin;
+
+    @BeforeAll
+    void startCluster() throws Exception {
+        nodes = new PlainCluster(Files.createDirectories(directory));
+        cluster = new SoundCluster(nodes.addresses(Port.CLIENT, NODES));
+        overTls = new SoundCluster(nodes.addresses(Port.TLS, NODES), Optional.of(createCertificates()));
+        trial = new RestartTrial(nodes, NODES);
+
+        String voters = IntStream.of(NODES)
+                .mapToObj(node -> nodes.voters(node) + ":" + PlainCluster.newId())
+                .collect(Collectors.joining(","));
+        for (int node : NODES) {
+            configure(node, LISTENERS);
+            nodes.format(node, clusterId, voters);
+        }
+        nodes.start(NODES);
+        nodes.awaitBrokers(NODES);
+
+        admin = Admin.create(Map.of("bootstrap.servers", nodes.addresses(Port.INTERNAL, NODES)));
+        NewTopic orders = new NewTopic("orders", Map.of(0, ALL, 1, List.of(2, 3, 1), 2, List.of(3, 1, 2)));
+        admin.createTopics(List.of(orders.configs(Map.of("min.insync.replicas", "2"))))
+                .all()
+                .get();
+        cluster.requireNoProblem();
+    }
+
+    @AfterEach
+    void theClusterIsHealthyAgain() throws Exception {
+        cluster.requireNoProblem();
+    }
+
+    @AfterAll
+    void stopCluster() throws Exception {
+        if (admin != null) {
+            admin.close();
+        }
+        nodes.killAll();
+    }
+
+    @Test
+    void everyNodeOfASoundClusterCanRestart() throws Exception {
+        assertEquals(ALL, trial.killEachApprovedNode());
+    }
+
+    @Test
+    void noOtherNodeCanRestartWhileOneIsDead() throws Exception {
+        nodes.kill(3);
+        assertEquals(List.of(), trial.killEachApprovedNode());
+
+        assertEquals("start node 3", HealthAdvice.awaitFault(cluster, "dead-broker", 3));
+        nodes.start(3);
+        nodes.awaitBrokers(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unreachable-voter, false", "shared-voter-address, true"})
+    void theLeaderCannotRestartIfAFollowerHasAWrongControllerAddress(String fault, boolean isLeadersAddress)
+            throws Exception {
+        int leader = leader();
+        int follower = leader % NODES.length + 1;
+        String wrong = isLeadersAddress ? nodes.address(leader, Port.CONTROLLER) : nodes.address(follower, Port.UNUSED);
+        advertise(follower, Port.CONTROLLER, wrong);
+        awaitEndpoint(follower, wrong);
+
+        assertEquals(ALL.stream().filter(node -> node != leader).toList(), trial.killEachApprovedNode());
+
+        assertTrue(HealthAdvice.awaitFault(cluster, fault, follower).contains("advertised.listeners"));
+        advertise(follower, Port.CONTROLLER, nodes.address(follower, Port.CONTROLLER));
+        awaitEndpoint(follower, nodes.address(follower, Port.CONTROLLER));
+        cluster.requireNoProblem();
+        assertTrue(trial.killIfApproved(leader()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unreachable, 3, UNUSED", "wrong-address, 1, CLIENT"})
+    void aWrongClientAddressIsCorrected(String fault, int owner, Port port) throws Exception {
+        advertise(3, Port.CLIENT, nodes.address(owner, port));
+        assertTrue(HealthAdvice.awaitFault(cluster, fault, 3).contains("advertised.listeners"));
+
+        // The other nodes are needed, because the clients can't turn to node 3.
+        assertTrue(List.of(3).containsAll(trial.killEachApprovedNode()));
+        advertise(3, Port.CLIENT, nodes.address(3, Port.CLIENT));
+    }
+
+    @Test
+    void anExpiredCertificateIsRenewed() throws Exception {
+        nodes.restartWith(3, "ssl.keystore.location=" + directory.resolve("expired.p12"));
+        assertTrue(HealthAdvice.awaitFault(overTls, "expired-certificate", 3).contains("ssl.keystore.location"));
+
+        nodes.restartWith(3, "ssl.keystore.location=" + directory.resolve("valid.p12"));
+        overTls.requireNoProblem();
+    }
+
+    @Test
+    void aVoterWithAnEmptyDiskGetsItsVoteBack() throws Exception {
+        int node = leader() % NODES.length + 1;
+        nodes.kill(node);
+        nodes.deleteLogDirectory(node);
+        nodes.format(node, clusterId, "");
+        nodes.start(node);
+        nodes.awaitBrokers(node);
+
+        String advice = HealthAdvice.awaitFault(cluster, "replaced-voter", node);
+        for (int other : ALL.stream().filter(each -> each != node).toList()) {
+            assertFalse(trial.killIfApproved(other));
+        }
+
+        // The advice says which file that name stands for.
+        HealthAdvice.runCommands(
+                advice.replace("--command-config server.properties", "--command-config " + nodes.settingsFile(node)));
+    }
+
+    @Test
+    void aSecondProcessWithOneIdGetsItsOwnAndIsLaterRetired() throws Exception {
+        configure(4, Port.CLIENT, Port.TLS, Port.INTERNAL);
+        nodes.set(4, "process.roles=broker", "node.id=2");
+        nodes.format(4, clusterId, "");
+        nodes.start(4);
+
+        String advice = HealthAdvice.awaitFault(cluster, "duplicate-id", 2);
+        assertTrue(advice.contains("unused node.id") && advice.contains("destroys its data"), advice);
+        nodes.kill(4);
+        nodes.set(4, "node.id=4");
+        nodes.deleteLogDirectory(4);
+        nodes.format(4, clusterId, "");
+        nodes.start(4);
+        nodes.awaitBrokers(4);
+        cluster.requireNoProblem();
+
+        nodes.kill(4);
+        HealthAdvice.runCommands(HealthAdvice.awaitFault(overTls, "drained-broker", 4));
+    }
+
+    @Test
+    void aTopicWithOneReplicaKeepsItsNodeFromRestartingUntilItHasMore() throws Exception {
+        admin.createTopics(List.of(new NewTopic("clicks", Map.of(0, List.of(2)))))
+                .all()
+                .get();
+        TestCluster.await(
+                "the note", () -> !HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
+        assertEquals(List.of(1, 3), trial.killEachApprovedNode());
+
+        var replicas = Optional.of(new NewPartitionReassignment(List.of(2, 3, 1)));
+        admin.alterPartitionReassignments(Map.of(new TopicPartition("clicks", 0), replicas))
+                .all()
+                .get();
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "clicks").isEmpty());
+    }
+
+    @Test
+    void theLeadersMoveBack() throws Exception {
+        nodes.restartWith(1);
+        cluster.awaitSettled();
+
+        HealthAdvice.runCommands(HealthAdvice.notesAbout(overTls, "preferred").get(0));
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "preferred").isEmpty());
+    }
+
+    @Test
+    void uncleanElectionsAreTurnedOff() throws Exception {
+        setOnOrders("unclean.leader.election.enable=true");
+        TestCluster.await(
+                "the note", () -> !HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
+
+        setOnOrders(
+                HealthAdvice.setting(HealthAdvice.notesAbout(cluster, "unclean").get(0)));
+        TestCluster.await(
+                "no note", () -> HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
+    }
+
+    private void configure(int node, Port... listeners) {
+        nodes.set(
+                node,
+                "controller.quorum.bootstrap.servers=" + nodes.addresses(Port.CONTROLLER, NODES),
+                "listeners=" + nodes.listeners(node, listeners),
+                "advertised.listeners=" + nodes.listeners(node, listeners),
+                "ssl.keystore.location=" + directory.resolve("valid.p12"),
+                "ssl.keystore.password=" + STORE_PASSWORD);
+    }
+
+    private void advertise(int node, Port listener, String address) throws Exception {
+        String listeners = nodes.listeners(node, LISTENERS).replace(nodes.address(node, listener), address);
+        nodes.restartWith(node, "advertised.listeners=" + listeners);
+        new SoundCluster(nodes.addresses(Port.INTERNAL, NODES)).awaitSettled();
+    }
+
+    private void awaitEndpoint(int voter, String address) throws Exception {
+        TestCluster.await("the address of voter " + voter, () -> {
+            var quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            return address.endsWith(
+                    ":" + quorum.nodes().get(voter).endpoints().get(0).port());
+        });
+    }
+
+    private int leader() throws Exception {
+        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    }
+
+    private void setOnOrders(String setting) throws Exception {
+        String[] nameAndValue = setting.split("=");
+        var change = new AlterConfigOp(new ConfigEntry(nameAndValue[0], nameAndValue[1]), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(change)))
+                .all()
+                .get();
+    }
+
+    /** Creates a valid and an expired certificate of one authority, and returns the file for a client. */
+    private Path createCertificates() throws Exception {
+        Path authority = directory.resolve("authority.p12");
+        keytool(authority, "-genkeypair -alias authority -keyalg EC -dname CN=authority -ext bc:c -startdate -9d");
+        for (String name : List.of("valid", "expired")) {
+            Path store = Files.copy(authority, directory.resolve(name + ".p12"));
+            keytool(
+                    store,
+                    "-genkeypair -alias node -keyalg EC -dname CN=node -ext san=ip:127.0.0.1 -signer authority"
+                            + " -startdate -2d -validity " + (name.equals("valid") ? 9 : 1));
+            keytool(store, "-delete -alias authority");
+        }
+
+        return Files.write(
+                directory.resolve("client settings.properties"),
+                List.of(
+                        "security.protocol=SSL",
+                        "ssl.truststore.location=" + authority,
+                        "ssl.truststore.password=" + STORE_PASSWORD));
+    }
+
+    private static void keytool(Path store, String arguments) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of(arguments.split(" ")));
+        command.addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
+
+        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = keytool.inputReader().lines().collect(Collectors.joining("\n"));
+        assertEquals(0, keytool.waitFor(), output);
+    }
+}

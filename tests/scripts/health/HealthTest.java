@@ -1,0 +1,231 @@
+package scripts.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import scripts.Cluster;
+import scripts.CreateTopic;
+import scripts.Health;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import support.OwnCluster;
+import support.Repository;
+import support.TestCluster;
+
+/**
+ * Injects faults into a cluster with dedicated controllers and SASL authentication, and compares the first line that
+ * health prints with the table in docs/guides/external-clusters.md. The tests share the cluster and depend on their
+ * order.
+ */
+@Tag("shapes")
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HealthTest {
+    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/external-clusters.md");
+    private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
+
+    private final Path dataDir = TestCluster.HOME.resolve("healthy");
+    private final OwnCluster cluster = new OwnCluster(dataDir);
+    private final Path broker2Config = dataDir.resolve("kafka02/server.properties");
+
+    @BeforeAll
+    void startCluster() throws Exception {
+        cluster.up("--timeouts=fast", "--brokers=3", "--controllers=3", "--security=sasl");
+
+        assertSucceeds(CreateTopic::run, asUser("client", "orders", "--partitions=6"));
+        Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(asUser("client")));
+        try (Admin admin = common.admin()) {
+            admin.createTopics(List.of(new NewTopic("audit", Map.of(0, List.of(3)))))
+                    .all()
+                    .get();
+        }
+    }
+
+    @AfterAll
+    void stopCluster() {
+        TestCluster.run(Cluster::run, "down", "--data-dir=" + dataDir);
+    }
+
+    private static TestCluster.Run assertSucceeds(TestCluster.Script script, String... args) {
+        TestCluster.Run run = TestCluster.run(script, args);
+        assertEquals(Cli.OK, run.code(), run.toString());
+        return run;
+    }
+
+    /** Adds the options that connect as the given user, using that user's properties from the data directory. */
+    private String[] asUser(String user, String... args) {
+        String config = dataDir.resolve(user + ".properties").toString();
+        return TestCluster.with(args, "-b", cluster.bootstrap(), "--command-config", config);
+    }
+
+    private void kill(String... args) {
+        assertSucceeds(KillNode::run, TestCluster.with(args, "--force", "--data-dir=" + dataDir));
+    }
+
+    private void restore(String... nodes) {
+        assertSucceeds(
+                KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + dataDir));
+    }
+
+    /** Waits until the first line and the exit code of health match the documented row for the fault. */
+    private TestCluster.Run awaitDocumentedOutput(String fault, String user, String... options) throws Exception {
+        String[] row = Files.readAllLines(DOCUMENTATION).stream()
+                .filter(line -> line.startsWith("| " + fault))
+                .map(line -> line.split(" *\\| *"))
+                .findFirst()
+                .orElseThrow();
+        String documentedLine = row[2];
+        String documentedExitCode = row[3];
+        String expected = documentedExitCode + " " + documentedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
+
+        AtomicReference<TestCluster.Run> lastRun = new AtomicReference<>();
+        try {
+            TestCluster.await(fault, () -> {
+                lastRun.set(TestCluster.run(Health::run, asUser(user, options)));
+                String firstLine = lastRun.get().out().lines().findFirst().orElse("");
+                return expected.equals(lastRun.get().code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT"));
+            });
+        } catch (AssertionError e) {
+            fail("expected: " + expected + "\nbut was: " + lastRun, e);
+        }
+        return lastRun.get();
+    }
+
+    @Test
+    @Order(1)
+    void reportsHealthyClusterOnlyWithFullPermissions() throws Exception {
+        assertEquals(1, awaitDocumentedOutput("None", "client").out().lines().count());
+        awaitDocumentedOutput("The user lacks permissions", "consumer");
+    }
+
+    @Test
+    @Order(2)
+    void reportsDeadAndPausedVoters() throws Exception {
+        kill("13");
+        awaitDocumentedOutput("A voter is down", "client");
+        assertEquals(
+                Cli.REFUSED,
+                TestCluster.run(Health::run, asUser("client", "--restart=12")).code());
+
+        String watchOutput =
+                TestCluster.run(WatchIsr::run, asUser("client", "--once")).out();
+        assertTrue(watchOutput.contains("ports: answers 1,2,3,11,12, refuses 13\n"), watchOutput);
+        restore("13");
+
+        kill("13", "--mode=pause");
+        awaitDocumentedOutput("A voter is paused", "client");
+        restore("13");
+    }
+
+    @Test
+    @Order(3)
+    void reportsDeadBrokersAndUnsafeRestart() throws Exception {
+        kill("2", "--mode=stop");
+        String output = awaitDocumentedOutput("One broker is down", "client").out();
+        assertTrue(output.contains("start node 2") && output.endsWith("\n1 partition is healthy.\n"), output);
+
+        awaitDocumentedOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
+
+        TestCluster.Run run = TestCluster.run(Health::run, asUser("client", "--json"));
+        Map<String, Object> event = run.events().get(0);
+        assertEquals(6, ((List<?>) event.get("partitionFaults")).size(), run.toString());
+
+        kill("1");
+        awaitDocumentedOutput("Two brokers are down", "client");
+    }
+
+    /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
+    @Test
+    @Order(4)
+    void reportsOfflineLogDirectory() throws Exception {
+        Path disk = addLogDir();
+        restore("1", "2");
+        awaitDocumentedOutput("None", "client");
+
+        Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
+        String output = awaitDocumentedOutput("A broker has lost one of its disks", "client")
+                .out();
+        assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
+
+        kill("2", "--mode=stop");
+        Files.move(movedDisk, disk);
+    }
+
+    /** Gives the stopped broker 2 a second log directory, and moves its partitions of the orders topic there. */
+    private Path addLogDir() throws IOException {
+        Path firstLogDir = dataDir.resolve("kafka02/data");
+        Path secondLogDir = Files.createDirectories(dataDir.resolve("second"));
+        String metaProperties = Files.readString(firstLogDir.resolve("meta.properties"));
+        String withNewDirectoryId = metaProperties.replaceFirst("directory.id=.*", "directory.id=" + Uuid.randomUuid());
+        Files.writeString(secondLogDir.resolve("meta.properties"), withNewDirectoryId);
+
+        try (Stream<Path> files = Files.list(firstLogDir)) {
+            List<Path> partitions = files.filter(
+                            file -> file.getFileName().toString().startsWith("orders-"))
+                    .toList();
+            for (Path partition : partitions) {
+                Files.move(partition, secondLogDir.resolve(partition.getFileName()));
+            }
+        }
+
+        editBroker2Config("(?m)^log.dirs=.*", "$0," + secondLogDir);
+        return secondLogDir;
+    }
+
+    private void editBroker2Config(String pattern, String replacement) throws IOException {
+        Files.writeString(broker2Config, Files.readString(broker2Config).replaceFirst(pattern, replacement));
+    }
+
+    @Test
+    @Order(5)
+    void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {
+        editBroker2Config("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
+        restore("2", "--no-wait");
+        awaitDocumentedOutput("`advertised.listeners` is wrong", "client");
+
+        kill("2", "--mode=stop");
+        editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + cluster.clientPort(2));
+        restore("2");
+    }
+
+    @Test
+    @Order(6)
+    void reportsLeaderlessPartitionAsMostSevere() throws Exception {
+        kill("3");
+        String output = awaitDocumentedOutput("A partition's only replica is down", "client")
+                .out();
+        assertTrue(output.contains("\naudit   0 "), output);
+
+        restore("3");
+        awaitDocumentedOutput("None", "client");
+    }
+
+    @Test
+    @Order(7)
+    void namesControllersToStartWhenQuorumIsLost() throws Exception {
+        kill("12", "13");
+        awaitDocumentedOutput("Two of three voters are down", "client");
+        assertEquals(
+                Cli.REFUSED,
+                TestCluster.run(Health::run, asUser("client", "--restart=1")).code());
+    }
+}

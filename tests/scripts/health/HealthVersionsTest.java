@@ -1,0 +1,52 @@
+package scripts.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import scripts.Health;
+import scripts.lib.core.cli.Cli;
+import support.OddCluster;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests health against mock brokers that behave like different Kafka versions. */
+class HealthVersionsTest {
+    private static TestCluster.Run runHealth(PlantedBrokers brokers, String... options) {
+        return TestCluster.run(Health::run, TestCluster.with(options, "-b", brokers.address()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void reportsHealthyClusterForEveryVersion(PlantedBrokers.Kind kind) throws Exception {
+        boolean hasQuorum = kind != PlantedBrokers.Kind.ZOOKEEPER;
+        try (PlantedBrokers brokers = new PlantedBrokers(kind, 0)) {
+            TestCluster.Run run = runHealth(brokers);
+
+            String voters = hasQuorum ? " The quorum has 3 voters and can survive 1 voter failure." : "";
+            String expected = "The cluster is healthy. It has 3 partitions in 1 topic on 3 brokers." + voters + "\n";
+            assertEquals(Cli.OK + " " + expected, run.code() + " " + run.out(), run.toString());
+
+            assertEquals(Cli.OK, runHealth(brokers, "--restart", "kafka02").code());
+            assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "4").code());
+            assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "broker").code());
+        }
+    }
+
+    /** The mock quorum reports that every node still fetches metadata, so broker 3 must be alive. */
+    @Test
+    void reportsWrongAddressForUnreachableLiveBroker() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
+
+            TestCluster.Run run = runHealth(brokers);
+
+            String firstLine = "Broker 3 advertises an address that cannot be reached from here.\n";
+            assertEquals(Cli.MISSED, run.code(), run.toString());
+            assertTrue(run.out().startsWith(firstLine), run.toString());
+        }
+    }
+}

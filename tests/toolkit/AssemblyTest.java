@@ -1,0 +1,136 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
+import support.Repository;
+import support.TestCluster;
+
+/** Runs the formatter in a small checkout, whose only standalone script is {@code Greet}. */
+@Tag("slow")
+@Tag("processes")
+class AssemblyTest {
+    private static final String SCRIPT = "scripts/Greet.java";
+    private static final String STEP = "scripts/lib/steps/greet/";
+
+    @TempDir
+    Path checkout;
+
+    @BeforeEach
+    void createCheckout() throws Exception {
+        for (String file : List.of("generators/Format.java", "scripts/lib/core/util/ExitCodes.java")) {
+            write(file, Files.readString(Repository.ROOT.resolve(file)));
+        }
+        write("jbang-catalog.json", """
+            {"aliases": {"greet": {"script-ref": "scripts/Greet.java", "description": "Greets"}}}
+            """);
+        write("scripts/lib/core/util/Words.java", """
+            //DEPS org.example:words:1.0
+            package scripts.lib.core.util;
+            /** Supplies words. */
+            public final class Words {
+                public static String hello() { return "Hello"; }
+                public static String unused() { return "Goodbye"; }
+            }
+            """);
+        write(STEP + "outline.txt", "The engine:\n  Greeter\n");
+        write(STEP + "Greeter.java", """
+            package scripts.lib.steps.greet;
+            import scripts.lib.core.util.Words;
+            /** Builds the greeting. */
+            final class Greeter {
+                String greet() { return Words.hello() + ", world"; }
+            }
+            """);
+        write(STEP + "GreetCommand.java", """
+            package scripts.lib.steps.greet;
+            /**
+             * Prints a greeting.
+             */
+            public class GreetCommand {
+                public static void main(String... args) { System.out.print(new Greeter().greet()); }
+            }
+            """);
+    }
+
+    @Test
+    void aScriptRunsAloneAndFollowsItsSources() throws Exception {
+        format().exits(Cli.OK);
+        assertEquals("Hello, world", runScript());
+        String script = read(SCRIPT);
+        assertTrue(script.contains("\n//DEPS org.example:words:1.0\n//DESCRIPTION Greets\n"), script);
+        assertTrue(script.contains("/** Builds the greeting. */") && !script.contains("Goodbye"), script);
+        format("--check").exits(Cli.OK);
+
+        // The formatter has cached its result by now.
+        replace(STEP + "Greeter.java", "world", "Kafka");
+        assertEquals(SCRIPT + "\n", format("--check").exits(Cli.MISSED).out());
+        assertEquals(script, read(SCRIPT));
+        format().exits(Cli.OK);
+        assertEquals("Hello, Kafka", runScript());
+    }
+
+    @Test
+    void anEditToAScriptIsOverwrittenOnlyWithForce() throws Exception {
+        format().exits(Cli.OK);
+        String assembled = read(SCRIPT);
+        replace(SCRIPT, "world", "my edit");
+
+        String refusal = format().exits(Cli.REFUSED).err();
+        assertTrue(refusal.contains(SCRIPT) && refusal.contains("scripts/lib/steps/greet"), refusal);
+        format("--check").exits(Cli.MISSED);
+        assertTrue(read(SCRIPT).contains("my edit"));
+
+        format("--force").exits(Cli.OK);
+        assertEquals(assembled, read(SCRIPT));
+    }
+
+    @Test
+    void aSourceThatCannotBeAssembledIsNamed() throws Exception {
+        write(STEP + "Extra.java", """
+            package scripts.lib.steps.greet;
+            import scripts.lib.checks.Verdict;
+            record Extra(Verdict verdict) {}
+            """);
+        String unlisted = format().exits(Cli.FAILED).err();
+        assertTrue(unlisted.contains("Add Extra to " + STEP + "outline.txt"), unlisted);
+
+        replace(STEP + "outline.txt", "Greeter", "Greeter\nExtra");
+        String unreachable = format().exits(Cli.FAILED).err();
+        assertTrue(unreachable.contains("Extra.java imports scripts.lib.checks.Verdict"), unreachable);
+        assertTrue(Files.notExists(checkout.resolve(SCRIPT)));
+    }
+
+    private TestCluster.Run format(String... options) throws Exception {
+        return AloneTest.jbang(
+                checkout,
+                Stream.concat(Stream.of("format", SCRIPT), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private String runScript() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return AloneTest.run(checkout, java, SCRIPT).exits(Cli.OK).out();
+    }
+
+    private String read(String file) throws Exception {
+        return Files.readString(checkout.resolve(file));
+    }
+
+    private void replace(String file, String target, String replacement) throws Exception {
+        write(file, read(file).replace(target, replacement));
+    }
+
+    private void write(String file, String text) throws Exception {
+        Files.createDirectories(checkout.resolve(file).getParent());
+        Files.writeString(checkout.resolve(file), text);
+    }
+}

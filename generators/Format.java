@@ -147,6 +147,9 @@ class Format implements Callable<Integer> {
             }
         }
         update(script.file(), current, expected);
+        if (!check) {
+            script.file().toFile().setExecutable(true, false);
+        }
     }
 
     private void update(Path file, String current, String expected) throws IOException {
@@ -192,7 +195,7 @@ class Format implements Callable<Integer> {
                 throw new BadSourceException(file + ":" + e.getMessage());
             }
         }
-        return header + separator + body;
+        return header + separator + JavadocLines.wrap(body);
     }
 
     /** The header is the comment lines that the file begins with: the directives that JBang reads. */

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 final class FormatCache {
     private static final Path FILE = Path.of(System.getProperty("user.home"), ".kraft-lab", "cache", "formatted");
 
-    /** The result depends on the JDK's parser, and on the formatter, whose version is in this source. */
-    private final String rules = Files.readString(Path.of("generators", "Format.java")) + Runtime.version();
+    /** The result depends on the JDK's parser and on these sources. The formatter's version is in the first. */
+    private final String rules =
+            read("Format.java") + read("JavadocLines.java") + read("Seal.java") + Runtime.version();
 
     private final Set<String> earlier = new HashSet<>();
     private final Set<String> used = new TreeSet<>();
@@ -25,6 +26,10 @@ final class FormatCache {
         if (Files.isReadable(FILE)) {
             earlier.addAll(Files.readAllLines(FILE, ISO_8859_1));
         }
+    }
+
+    private static String read(String generator) throws IOException {
+        return Files.readString(Path.of("generators", generator));
     }
 
     boolean contains(String input, String result) throws NoSuchAlgorithmException {

@@ -1,6 +1,8 @@
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.Trees;
@@ -33,6 +35,29 @@ record JavaSource(Path file, String text, CompilationUnitTree unit, SourcePositi
 
     String name() {
         return type().getSimpleName().toString();
+    }
+
+    /** Returns the names of the type's own fields, methods and nested types. */
+    List<String> memberNames() {
+        return type().getMembers().stream().map(JavaSource::nameOf).toList();
+    }
+
+    private static String nameOf(Tree member) {
+        if (member instanceof MethodTree method) {
+            return method.getName().toString();
+        } else if (member instanceof VariableTree field) {
+            return field.getName().toString();
+        }
+        return member instanceof ClassTree type ? type.getSimpleName().toString() : "";
+    }
+
+    /** Returns the position in {@link #body} at which a member ends. */
+    int endInBody(String member) throws BadSourceException {
+        int index = memberNames().indexOf(member);
+        if (index < 0) {
+            throw new BadSourceException(file + " has no member named " + member + ".");
+        }
+        return end(type().getMembers().get(index)) - bodyStart();
     }
 
     /** Returns the comment lines at the top of the file, which contain JBang's directives. */

@@ -40,8 +40,15 @@ final class ScriptImports {
      *
      * @param usedNames the simple names in the script, which has only some members of the shared classes
      */
-    static String merge(List<JavaSource> sources, Set<String> usedNames) throws BadSourceException {
+    static String merge(JavaSource command, List<JavaSource> sources, Set<String> usedNames) throws BadSourceException {
         List<Import> imports = collect(sources, usedNames);
+        for (Import each : imports) {
+            if (each.isStatic && command.memberNames().contains(each.name)) {
+                throw new BadSourceException("Rename " + each.name + " in " + command.file()
+                        + ", because it would hide the static import from " + each.owner + " in the script.");
+            }
+        }
+
         Map<Import, Long> namesByWildcard =
                 imports.stream().collect(Collectors.groupingBy(Import::asWildcard, Collectors.counting()));
         Set<Import> wildcards = namesByWildcard.keySet().stream()
@@ -83,7 +90,8 @@ final class ScriptImports {
             throws BadSourceException {
         String qualified = each.owner + "." + each.name;
         boolean isCoreType = each.owner.matches("scripts\\.lib\\.core\\.[a-z]+");
-        if (!isCoreType && !qualified.startsWith(INLINED_PREFIX) && usedNames.contains(each.name)) {
+        boolean isUsed = each.name.equals("*") || usedNames.contains(each.name);
+        if (isUsed && !isCoreType && !qualified.startsWith(INLINED_PREFIX)) {
             throw new BadSourceException(source.file() + " imports " + qualified + ". A standalone script can import"
                     + " only top-level types from scripts/lib/core. Refer to a member as TYPE.MEMBER.");
         }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,14 +32,41 @@ final class SharedCode {
 
     private final Map<String, Original> copied = new TreeMap<>();
     private final Names used = new Names();
+    private final Set<String> wantedTypes = new HashSet<>(Set.of(INLINED));
 
     private SharedCode() {}
 
+    /** @param step the command, followed by the other sources of its package */
     static SharedCode usedBy(List<JavaSource> step) throws IOException {
+        Set<String> ownTypes = new HashSet<>();
+        step.forEach(source -> ownTypes.add(source.name()));
+
         SharedCode shared = new SharedCode();
-        step.forEach(source -> shared.used.scan(source.type(), null));
+        for (JavaSource source : step) {
+            Names names = new Names();
+            names.scan(source.type(), null);
+            names.foreignNames().filter(name -> !ownTypes.contains(name)).forEach(shared.wantedTypes::add);
+            shared.used.scan(source.type(), null);
+        }
         shared.collectUses();
+
+        ownTypes.addAll(step.get(0).memberNames());
+        shared.requireNotHiddenBy(ownTypes, step.get(0).file().getParent());
         return shared;
+    }
+
+    /** In the script, the shared code would get the step's type in place of the one that it means. */
+    private void requireNotHiddenBy(Set<String> ownTypes, Path step) throws BadSourceException {
+        for (Original original : copied.values()) {
+            Optional<String> hidden = original.usedInside
+                    .foreignNames()
+                    .filter(name -> Character.isUpperCase(name.charAt(0)) && ownTypes.contains(name))
+                    .findAny();
+            if (hidden.isPresent()) {
+                throw new BadSourceException("Rename " + hidden.get() + " in " + step + ", because "
+                        + original.source.file() + " uses that name for something else.");
+            }
+        }
     }
 
     List<JavaSource> sources() {
@@ -70,12 +98,11 @@ final class SharedCode {
                     .forEach(file -> available.put(file.getFileName().toString().replace(".java", ""), file));
         }
 
-        used.simple.add(INLINED);
         boolean hasGrown = true;
         while (hasGrown) {
             hasGrown = false;
             for (String name : available.keySet()) {
-                if (used.simple.contains(name) && !used.declaredTypes.contains(name)) {
+                if (wantedTypes.contains(name)) {
                     if (!copied.containsKey(name)) {
                         copied.put(name, new Original(JavaSource.read(available.get(name))));
                     }
@@ -97,12 +124,15 @@ final class SharedCode {
             name = source.name();
 
             ClassTree type = source.type();
-            used.scan(type.getModifiers(), null);
-            used.scan(type.getExtendsClause(), null);
-            used.scan(type.getImplementsClause(), null);
+            usedInside.declaredTypes.addAll(source.memberNames());
+            for (Names names : List.of(used, usedInside)) {
+                names.scan(type.getModifiers(), null);
+                names.scan(type.getExtendsClause(), null);
+                names.scan(type.getImplementsClause(), null);
+            }
         }
 
-        /** Returns true if a member was added. */
+        /** Returns true if a member was added, or if a further class is wanted. */
         boolean keepUsedMembers() {
             int before = kept.size();
             for (Tree member : source.type().getMembers()) {
@@ -111,7 +141,7 @@ final class SharedCode {
                     usedInside.scan(member, null);
                 }
             }
-            return kept.size() > before;
+            return wantedTypes.addAll(usedInside.foreignNames().toList()) || kept.size() > before;
         }
 
         private boolean isNeeded(Tree member) {
@@ -184,6 +214,11 @@ final class SharedCode {
         final Set<String> simple = new HashSet<>();
         final Set<String> selected = new HashSet<>();
         final Set<String> declaredTypes = new HashSet<>();
+
+        /** Returns the simple names that the code doesn't declare as types itself. */
+        Stream<String> foreignNames() {
+            return simple.stream().filter(name -> !declaredTypes.contains(name));
+        }
 
         @Override
         public Void visitClass(ClassTree type, Void unused) {

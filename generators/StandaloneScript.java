@@ -21,19 +21,24 @@ record StandaloneScript(String name, Path directory) {
 
     private static final String READING_ADVICE = """
          *
-         * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
-         * connects to the cluster and lets this file run alone.
+         * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+         * which connects to the cluster and lets this file run alone.
          */
         """;
 
     static List<StandaloneScript> findAll() throws IOException {
         try (Stream<Path> files = Files.walk(STEPS)) {
-            return files.filter(file -> file.toString().endsWith(COMMAND_SUFFIX))
+            return files.filter(StandaloneScript::isCommand)
                     .sorted()
                     .map(file -> new StandaloneScript(
                             file.getFileName().toString().replace(COMMAND_SUFFIX, ""), file.getParent()))
                     .toList();
         }
+    }
+
+    /** The command is named after its package, whose other types may end in "Command" too. */
+    private static boolean isCommand(Path file) {
+        return file.getFileName().toString().equalsIgnoreCase(file.getParent().getFileName() + COMMAND_SUFFIX);
     }
 
     Path file() {
@@ -45,11 +50,17 @@ record StandaloneScript(String name, Path directory) {
         JavaSource command = JavaSource.read(directory.resolve(name + COMMAND_SUFFIX));
         List<JavaSource> own = new ArrayList<>(List.of(command));
         StringBuilder code = new StringBuilder(command.declaration().replaceFirst(" \\*/\n", READING_ADVICE));
-        code.append(command.body());
+        List<String> outline = readOutline();
+        int cut = outline.contains(command.name())
+                ? command.endInBody("call")
+                : command.body().length();
+        code.append(command.body(), 0, cut);
 
-        for (String line : readOutline()) {
+        for (String line : outline) {
             if (line.endsWith(":")) {
                 code.append("\n\n// ---- ").append(line, 0, line.length() - 1).append(" ----\n");
+            } else if (line.equals(command.name())) {
+                code.append(command.body().substring(cut));
             } else {
                 JavaSource source = JavaSource.read(directory.resolve(line + ".java"));
                 own.add(source);
@@ -61,11 +72,14 @@ record StandaloneScript(String name, Path directory) {
         List<JavaSource> all = new ArrayList<>(shared.sources());
         all.addAll(own);
         String body = (code + shared.text()).replaceAll("\\b" + command.name() + "\\b", name);
-        return header(all) + "\npackage scripts;\n\n" + ScriptImports.merge(all, shared.usedNames()) + "\n" + body
-                + "\n}\n";
+        return header(all) + "\npackage scripts;\n\n" + ScriptImports.merge(command, all, shared.usedNames()) + "\n"
+                + body + "\n}\n";
     }
 
-    /** A line that ends with a colon is a heading. The other lines name the types, each exactly once. */
+    /**
+     * A line that ends with a colon is a heading. The other lines name the types, each exactly once. The command may be
+     * left out. If it is listed, its members after {@code call()} go there, so that the engine comes sooner.
+     */
     private List<String> readOutline() throws IOException {
         Path outline = directory.resolve(OUTLINE);
         List<String> lines = Files.readAllLines(outline).stream()
@@ -76,7 +90,7 @@ record StandaloneScript(String name, Path directory) {
         Set<String> unlisted = new TreeSet<>();
         try (Stream<Path> files = Files.list(directory)) {
             files.map(file -> file.getFileName().toString())
-                    .filter(file -> file.matches("\\w+\\.java") && !file.equals(name + COMMAND_SUFFIX))
+                    .filter(file -> file.matches("\\w+\\.java"))
                     .forEach(file -> unlisted.add(file.replace(".java", "")));
         }
         for (String line : lines) {
@@ -84,6 +98,7 @@ record StandaloneScript(String name, Path directory) {
                 throw new BadSourceException(outline + " lists " + line + ", which is missing or listed twice.");
             }
         }
+        unlisted.remove(name + COMMAND_SUFFIX.replace(".java", ""));
         if (!unlisted.isEmpty()) {
             throw new BadSourceException("Add " + String.join(" and ", unlisted) + " to " + outline + ".");
         }

@@ -3,6 +3,8 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/ConsumerPerf.sources.java
+// Compression uses native code, which makes newer JVMs print a warning without this option.
+//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DESCRIPTION Measures consumer throughput, with the options of kafka-consumer-perf-test
 
 package scripts;

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 9a466dac
+// The formatter notices an edit by this checksum: 80f24b96
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -61,8 +61,8 @@ import picocli.CommandLine.TypeConversionException;
  * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
  * doesn't get an UnknownTopicOrPartitionException.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
- * connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+ * which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "create-topic",
@@ -196,79 +196,6 @@ public class CreateTopic implements Callable<Integer> {
             report.printTable();
         }
         return OK;
-    }
-
-    private Creator.Settings settings() {
-        String scope = "create-topic only creates topics. ";
-        if (modifies) {
-            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
-        }
-        if (inspects) {
-            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
-                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
-            throw new Exit(USAGE, scope + advice);
-        }
-
-        requireCount("--partitions", partitions);
-        requireCount("--replication-factor", replicationFactor);
-        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
-        var layout = new TopicLayout(
-                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
-        return new Creator.Settings(topicNames(), layout, ifNotExists, connection.timeout);
-    }
-
-    private static void requireCount(String option, Number count) {
-        if (count != null && count.intValue() < 1 && count.intValue() != -1) {
-            throw new Exit(USAGE, option + " must be at least 1, or -1 for the broker's default.");
-        }
-    }
-
-    private List<String> topicNames() {
-        Set<String> named = topicArguments.isEmpty() ? topicOption : new LinkedHashSet<>(topicArguments);
-        topicArguments.forEach(CreateTopic::rejectStrayArgument);
-        if (!topicOption.isEmpty() && !topicOption.equals(named)) {
-            String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
-                    + String.join(", ", topicOption) + ")";
-            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
-        }
-        if (named.isEmpty() && emptyArgumentFiles.isEmpty()) {
-            return List.of("test_topic");
-        }
-
-        List<String> names = InputParser.expandStdin(named).stream().distinct().toList();
-        if (names.isEmpty()) {
-            String source = named.isEmpty() ? emptyArgumentFiles.get(0) : "stdin";
-            throw new Exit(USAGE, "No topic was named, because " + source + " is empty. Nothing was created.");
-        }
-        names.forEach(CreateTopic::rejectStrayArgument);
-        return names;
-    }
-
-    /** Such an argument wasn't meant as a topic, so the real topics would be created with the wrong settings. */
-    private static void rejectStrayArgument(String argument) {
-        String problem = "'" + argument + "' isn't a topic name, so nothing was created. ";
-        if (argument.contains("=")) {
-            throw new Exit(USAGE, problem + "Repeat --config for each setting.");
-        } else if (argument.startsWith("@")) {
-            throw new Exit(USAGE, problem + "The file " + argument.substring(1) + " can't be read.");
-        } else if (argument.isBlank() || argument.matches("[\\p{Pd}&&[^-]].*")) {
-            throw new Exit(USAGE, problem + "Check the command for an empty variable or a typographic dash.");
-        }
-    }
-
-    private List<List<Integer>> parseAssignment() {
-        if (partitions != null || replicationFactor != null) {
-            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
-        }
-
-        List<List<Integer>> assignment = new ArrayList<>();
-        for (String brokers : replicaAssignment.replace(" ", "").split(",", -1)) {
-            if (!brokers.matches("\\d{1,9}(:\\d{1,9})*")) {
-                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
-            }
-            assignment.add(Stream.of(brokers.split(":")).map(Integer::valueOf).toList());
-        }
-        return assignment;
     }
 
     // ---- The engine ----
@@ -789,6 +716,81 @@ public class CreateTopic implements Callable<Integer> {
                         + Phrases.commas(replicas) + ")";
             }
         }
+    }
+
+    // ---- From the options to the settings ----
+
+    private Creator.Settings settings() {
+        String scope = "create-topic only creates topics. ";
+        if (modifies) {
+            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
+        }
+        if (inspects) {
+            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
+                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
+            throw new Exit(USAGE, scope + advice);
+        }
+
+        requireCount("--partitions", partitions);
+        requireCount("--replication-factor", replicationFactor);
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        var layout = new TopicLayout(
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+        return new Creator.Settings(topicNames(), layout, ifNotExists, connection.timeout);
+    }
+
+    private static void requireCount(String option, Number count) {
+        if (count != null && count.intValue() < 1 && count.intValue() != -1) {
+            throw new Exit(USAGE, option + " must be at least 1, or -1 for the broker's default.");
+        }
+    }
+
+    private List<String> topicNames() {
+        Set<String> named = topicArguments.isEmpty() ? topicOption : new LinkedHashSet<>(topicArguments);
+        topicArguments.forEach(CreateTopic::rejectStrayArgument);
+        if (!topicOption.isEmpty() && !topicOption.equals(named)) {
+            String both = "The arguments (" + String.join(", ", named) + ") and --topic ("
+                    + String.join(", ", topicOption) + ")";
+            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
+        }
+        if (named.isEmpty() && emptyArgumentFiles.isEmpty()) {
+            return List.of("test_topic");
+        }
+
+        List<String> names = InputParser.expandStdin(named).stream().distinct().toList();
+        if (names.isEmpty()) {
+            String source = named.isEmpty() ? emptyArgumentFiles.get(0) : "stdin";
+            throw new Exit(USAGE, "No topic was named, because " + source + " is empty. Nothing was created.");
+        }
+        names.forEach(CreateTopic::rejectStrayArgument);
+        return names;
+    }
+
+    /** Such an argument wasn't meant as a topic, so the real topics would be created with the wrong settings. */
+    private static void rejectStrayArgument(String argument) {
+        String problem = "'" + argument + "' isn't a topic name, so nothing was created. ";
+        if (argument.contains("=")) {
+            throw new Exit(USAGE, problem + "Repeat --config for each setting.");
+        } else if (argument.startsWith("@")) {
+            throw new Exit(USAGE, problem + "The file " + argument.substring(1) + " can't be read.");
+        } else if (argument.isBlank() || argument.matches("[\\p{Pd}&&[^-]].*")) {
+            throw new Exit(USAGE, problem + "Check the command for an empty variable or a typographic dash.");
+        }
+    }
+
+    private List<List<Integer>> parseAssignment() {
+        if (partitions != null || replicationFactor != null) {
+            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
+        }
+
+        List<List<Integer>> assignment = new ArrayList<>();
+        for (String brokers : replicaAssignment.replace(" ", "").split(",", -1)) {
+            if (!brokers.matches("\\d{1,9}(:\\d{1,9})*")) {
+                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
+            }
+            assignment.add(Stream.of(brokers.split(":")).map(Integer::valueOf).toList());
+        }
+        return assignment;
     }
 
     // ---- The output ----

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 2f479b61
+// The formatter notices an edit by this checksum: 20293fa0
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -83,8 +83,8 @@ import picocli.CommandLine.TypeConversionException;
  * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
  * asks Kafka whether the quorum and the partitions would survive.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
- * connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+ * which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "kill-node",
@@ -480,7 +480,9 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it is harmful.
+     * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it
+     * is
+     * harmful.
      *
      * @param effectTimeout how long to wait for evidence after the user's kill command has returned
      */

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 8296020d
+// The formatter notices an edit by this checksum: 2147dc25
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -81,8 +81,8 @@ import picocli.CommandLine.TypeConversionException;
  * is called coordinated omission. At a limited rate, this script therefore also measures the response time, which
  * starts when a record was due. Every record is counted, in microseconds of the monotonic clock.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
- * connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+ * which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "perf",
@@ -170,56 +170,6 @@ public class PerfTest implements Callable<Integer> {
         try (LoadReport report = new LoadReport(output, measurement, clients, connection.commandConfig, settings)) {
             LoadResult result = new LoadTest(connector, clients, settings, report).measure();
             return report.conclude(result);
-        }
-    }
-
-    LoadSettings settings(Consumer<String> warnings) throws IOException {
-        Usage.requirePositive("--num-records", numRecords);
-        Usage.refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
-        LoadOptions.checkRateAndTimeout(throughput, connection.timeout);
-        Usage.refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
-        Usage.refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
-
-        long count = numRecords == null ? Long.MAX_VALUE : numRecords;
-        long warmup = measurement.warmupRecords;
-        Usage.refuse(warmup < 0 || warmup >= count, "--warmup-records must be less than --num-records.");
-
-        boolean isLedgerAmbiguous = measurement.ledger != null && load.topic.contains(",");
-        Usage.refuse(isLedgerAmbiguous, "--ledger supports only one topic. Specify a single topic with --topic.");
-        for (Objective slo : measurement.objectives) {
-            Usage.refuse(slo.kind() == LatencyKind.E2E && !load.e2e, "--slo " + slo.text() + " needs --e2e.");
-            boolean lacksRate = slo.kind() == LatencyKind.RESPONSE && throughput < 0;
-            Usage.refuse(lacksRate, "--slo " + slo.text() + " requires a fixed rate. Set one with --throughput.");
-        }
-        if (!load.producer.producerProps.isEmpty() && load.producer.commandProperties.isEmpty()) {
-            warnings.accept("--producer-props is deprecated. Use --command-property instead.");
-        }
-
-        LoadSettings.Recording recording = measurement.toRecording();
-        LoadSettings.Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
-        Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
-        LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
-        return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);
-    }
-
-    Clients connect(Consumer<String> warnings) {
-        connection.commandConfig = load.configFile().orElse(connection.commandConfig);
-        Properties properties = connection.resolve(warnings).properties();
-        load.addProducerProperties(properties);
-        ClientHints.checkSpelling(properties, warnings);
-
-        Clients clients = connection.clientsFor(properties);
-        connection.announceCluster(warnings);
-        return clients;
-    }
-
-    private static Instant parseStartTime(String text) {
-        try {
-            return text.contains("T")
-                    ? OffsetDateTime.parse(text).toInstant()
-                    : ZonedDateTime.now().with(LocalTime.parse(text)).toInstant();
-        } catch (DateTimeException e) {
-            throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
         }
     }
 
@@ -794,7 +744,9 @@ public class PerfTest implements Callable<Integer> {
             return readers.stream().mapToLong(figure).sum();
         }
 
-        /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
+        /**
+         * A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once.
+         */
         private record Schedule(long startNanos, double rate, long count, long lengthNanos) {
             long dueNanos(long index) {
                 return rate > 0 ? startNanos + (long) (index * 1e9 / rate) : startNanos;
@@ -1121,7 +1073,10 @@ public class PerfTest implements Callable<Integer> {
 
     // ---- The engine: results ----
 
-    /** The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are incomplete. */
+    /**
+     * The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are
+     * incomplete.
+     */
     public record LoadResult(
             LoadSummary summary,
             Map<String, Long> errors,
@@ -1251,7 +1206,7 @@ public class PerfTest implements Callable<Integer> {
                 return Optional.of(missed + Phrases.countOf(run.failed(), "send") + " failed.");
             }
             String unit = atLeast() || figure.equals("failed") ? "" : " ms";
-            return Optional.of(missed + Phrases.format("The measured value was %.2f%s.", value, unit));
+            return Optional.of(missed + Phrases.fill("The measured value was %.2f%s.", value, unit));
         }
     }
 
@@ -1527,7 +1482,9 @@ public class PerfTest implements Callable<Integer> {
             void writeTo(OutputStream stream) throws IOException;
         }
 
-        /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
+        /**
+         * Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place.
+         */
         static void replaceFile(String option, Path file, FileContent content) {
             Path draft = Path.of(file + ".new-" + UUID.randomUUID());
             try {
@@ -1580,6 +1537,56 @@ public class PerfTest implements Callable<Integer> {
     }
 
     // ---- From the options to the settings. The hidden options keep older command lines working. ----
+
+    LoadSettings settings(Consumer<String> warnings) throws IOException {
+        Usage.requirePositive("--num-records", numRecords);
+        Usage.refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
+        LoadOptions.checkRateAndTimeout(throughput, connection.timeout);
+        Usage.refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
+        Usage.refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
+
+        long count = numRecords == null ? Long.MAX_VALUE : numRecords;
+        long warmup = measurement.warmupRecords;
+        Usage.refuse(warmup < 0 || warmup >= count, "--warmup-records must be less than --num-records.");
+
+        boolean isLedgerAmbiguous = measurement.ledger != null && load.topic.contains(",");
+        Usage.refuse(isLedgerAmbiguous, "--ledger supports only one topic. Specify a single topic with --topic.");
+        for (Objective slo : measurement.objectives) {
+            Usage.refuse(slo.kind() == LatencyKind.E2E && !load.e2e, "--slo " + slo.text() + " needs --e2e.");
+            boolean lacksRate = slo.kind() == LatencyKind.RESPONSE && throughput < 0;
+            Usage.refuse(lacksRate, "--slo " + slo.text() + " requires a fixed rate. Set one with --throughput.");
+        }
+        if (!load.producer.producerProps.isEmpty() && load.producer.commandProperties.isEmpty()) {
+            warnings.accept("--producer-props is deprecated. Use --command-property instead.");
+        }
+
+        LoadSettings.Recording recording = measurement.toRecording();
+        LoadSettings.Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
+        Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
+        LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
+        return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);
+    }
+
+    Clients connect(Consumer<String> warnings) {
+        connection.commandConfig = load.configFile().orElse(connection.commandConfig);
+        Properties properties = connection.resolve(warnings).properties();
+        load.addProducerProperties(properties);
+        ClientHints.checkSpelling(properties, warnings);
+
+        Clients clients = connection.clientsFor(properties);
+        connection.announceCluster(warnings);
+        return clients;
+    }
+
+    private static Instant parseStartTime(String text) {
+        try {
+            return text.contains("T")
+                    ? OffsetDateTime.parse(text).toInstant()
+                    : ZonedDateTime.now().with(LocalTime.parse(text)).toInstant();
+        } catch (DateTimeException e) {
+            throw new TypeConversionException("'" + text + "' is not a time such as 14:05 or 2026-01-01T14:05Z");
+        }
+    }
 
     /** Declares the topic and the clients of a load test. find-max-rate and compare-settings have these options too. */
     public static class LoadOptions {
@@ -1962,7 +1969,8 @@ public class PerfTest implements Callable<Integer> {
     /** Reads the record values of --payload-file. */
     public static final class PayloadFile {
         /**
-         * A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's tool.
+         * A lone CR ends a line only in a file without LF. In other files, it is a part of a record, as in Apache's
+         * tool.
          */
         public static final String LINE_BREAK = "\\r?\\n";
 
@@ -2053,7 +2061,7 @@ public class PerfTest implements Callable<Integer> {
         public void onNewError(Exception error, Duration waited) {
             if (error instanceof TimeoutException) {
                 double seconds = waited.toMillis() / 1e3;
-                messages.accept(Phrases.format("The first timeout occurred after a send had waited %.1f s.", seconds));
+                messages.accept(Phrases.fill("The first timeout occurred after a send had waited %.1f s.", seconds));
             } else {
                 String type = error.getClass().getSimpleName();
                 messages.accept(type + " occurred for the first time: " + error.getMessage());
@@ -2142,7 +2150,7 @@ public class PerfTest implements Callable<Integer> {
                 String left = Terminal.left(progress.finished() == 0 ? 0 : progress.share(), progress.seconds());
                 terminal.bar(
                         progress.share(),
-                        Phrases.format("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
+                        Phrases.fill("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
             }
         }
 
@@ -2318,12 +2326,12 @@ public class PerfTest implements Callable<Integer> {
         public static String summaryLine(LoadSummary run, String phase) {
             String line = "%d" + phase + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
                     + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.";
-            return Phrases.format(line, apacheFigures(run));
+            return Phrases.fill(line, apacheFigures(run));
         }
 
         static String intervalLine(LoadSummary interval) {
             String line = "%d records sent, %.1f records/sec (%.2f MB/sec), %.1f ms avg latency, %.1f ms max latency.";
-            return Phrases.format(line, apacheFigures(interval));
+            return Phrases.fill(line, apacheFigures(interval));
         }
 
         private static Object[] apacheFigures(LoadSummary run) {
@@ -2342,13 +2350,13 @@ public class PerfTest implements Callable<Integer> {
 
         private static String row(String label, Object count, UnaryOperator<String> cell) {
             var cells = Stream.concat(Stream.of(label, count), FIGURES.stream().map(cell));
-            return Phrases.format(ROW, cells.toArray());
+            return Phrases.fill(ROW, cells.toArray());
         }
 
         private static String cell(Histogram us, String figure) {
             double ms = Latencies.ms(us, figure);
-            String exact = us.getTotalCount() == 0 ? "-" : Phrases.format("%.2f", ms);
-            return exact.length() <= CELL_WIDTH ? exact : Phrases.format("%.0f", ms);
+            String exact = us.getTotalCount() == 0 ? "-" : Phrases.fill("%.2f", ms);
+            return exact.length() <= CELL_WIDTH ? exact : Phrases.fill("%.0f", ms);
         }
 
         public static String errors(LoadResult result) {
@@ -2365,12 +2373,12 @@ public class PerfTest implements Callable<Integer> {
 
             String column =
                     "%-" + values.keySet().stream().mapToInt(String::length).reduce(1, Math::max) + "s";
-            out.println(Phrases.format("%n" + column + "   Value", "Metric Name"));
-            values.forEach((name, value) -> out.println(Phrases.format(column + " : %s", name, plain(value))));
+            out.println(Phrases.fill("%n" + column + "   Value", "Metric Name"));
+            values.forEach((name, value) -> out.println(Phrases.fill(column + " : %s", name, plain(value))));
         }
 
         static String plain(Object value) {
-            return Phrases.format(value instanceof Double ? "%.3f" : "%s", value);
+            return Phrases.fill(value instanceof Double ? "%.3f" : "%s", value);
         }
 
         public static Map<String, Object> fields(LoadSummary run) {
@@ -4880,8 +4888,8 @@ public class PerfTest implements Callable<Integer> {
             return count + " " + noun + (count == 1 ? "" : "s");
         }
 
-        /** Formats numbers in the same way in every locale. */
-        public static String format(String pattern, Object... values) {
+        /** Fills in a format string, with the same digits in every locale. */
+        public static String fill(String pattern, Object... values) {
             return String.format(Locale.ROOT, pattern, values);
         }
     }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 0153c1e6
+// The formatter notices an edit by this checksum: 9b99ffea
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -71,8 +71,8 @@ import picocli.CommandLine.TypeConversionException;
  * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
  * may still be written, which makes the second one a duplicate.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
- * connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+ * which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "resilient-producer",
@@ -210,65 +210,6 @@ public class ResilientProducer implements Callable<Integer> {
         return OK;
     }
 
-    SendSettings settings() {
-        if (rate <= 0 || producers < 1) {
-            throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
-        }
-        if (count < 0) {
-            throw new Exit(USAGE, "--count must not be negative. To send without a limit, leave it out.");
-        }
-        if (Stream.of(ledger.runId, ledger.producerId).anyMatch(id -> id.isEmpty() || id.contains("/"))) {
-            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
-        }
-
-        var pace = new SendSettings.Pace(rate, count, duration, producers);
-        var overrides = ClientHints.parse(producer.commandProperties);
-        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
-        var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
-        var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
-        return new SendSettings(topic, pace, delivery, identity, ledgerFile);
-    }
-
-    private Clients connect(SendSettings.Delivery delivery) {
-        Consumer<String> warnings = output::say;
-        Clients clients = connection.resolve(warnings);
-        ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
-
-        warnAboutSurprises(clients, delivery);
-
-        // The admin client must reach the same cluster as the producer.
-        Map<String, String> reach = new HashMap<>(delivery.overrides());
-        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
-        Clients effective = connection.clientsFor(clients.propertiesWith(reach));
-        if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
-            output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());
-        }
-        connection.announceCluster(warnings);
-        return effective;
-    }
-
-    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
-        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
-        var used = new TreeMap<>(
-                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
-        used.keySet().removeAll(delivery.overrides().keySet());
-        used.forEach((name, value) -> {
-            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-                output.say(
-                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
-                                + " --command-property.",
-                        name, value);
-            }
-        });
-
-        if (delivery.mode() == SendSettings.Mode.RESILIENT
-                && effective.acks().equals("all")
-                && "false".equals(used.get("enable.idempotence"))) {
-            output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
-        }
-    }
-
     // ---- The engine ----
 
     /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
@@ -318,7 +259,8 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /**
-         * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use these.
+         * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use
+         * these.
          *
          * @param offerTimeoutMs how long a record may wait until the client accepts it
          */
@@ -937,7 +879,11 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not block. */
+    /**
+     * Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must
+     * not
+     * block.
+     */
     public interface SendListener {
         default void onLedgerRenamed(Path unfinishedLedger) {}
 
@@ -971,7 +917,11 @@ public class ResilientProducer implements Callable<Integer> {
 
     // ---- The engine: results ----
 
-    /** What is known about an attempt to send a record. A failed record certainly wasn't written, but an indeterminate one may have been. */
+    /**
+     * What is known about an attempt to send a record. A failed record certainly wasn't written, but an indeterminate
+     * one
+     * may have been.
+     */
     public enum Outcome {
         ACKNOWLEDGED,
         FAILED,
@@ -1022,7 +972,11 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
+    /**
+     * The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones,
+     * by
+     * partition.
+     */
     public record SendSummary(
             long messages,
             long acknowledged,
@@ -1121,7 +1075,10 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** A period in which some partitions acknowledge no record. The gaps exclude the part of a wait that precedes the producer's first acknowledgement. */
+    /**
+     * A period in which some partitions acknowledge no record. The gaps exclude the part of a wait that precedes the
+     * producer's first acknowledgement.
+     */
     public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {
 
         public enum Phase {
@@ -1322,6 +1279,67 @@ public class ResilientProducer implements Callable<Integer> {
         @Override
         public void close() throws IOException {
             out.close();
+        }
+    }
+
+    // ---- From the options to the settings ----
+
+    SendSettings settings() {
+        if (rate <= 0 || producers < 1) {
+            throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
+        }
+        if (count < 0) {
+            throw new Exit(USAGE, "--count must not be negative. To send without a limit, leave it out.");
+        }
+        if (Stream.of(ledger.runId, ledger.producerId).anyMatch(id -> id.isEmpty() || id.contains("/"))) {
+            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
+        }
+
+        var pace = new SendSettings.Pace(rate, count, duration, producers);
+        var overrides = ClientHints.parse(producer.commandProperties);
+        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
+        var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
+        return new SendSettings(topic, pace, delivery, identity, ledgerFile);
+    }
+
+    private Clients connect(SendSettings.Delivery delivery) {
+        Consumer<String> warnings = output::say;
+        Clients clients = connection.resolve(warnings);
+        ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
+
+        warnAboutSurprises(clients, delivery);
+
+        // The admin client must reach the same cluster as the producer.
+        Map<String, String> reach = new HashMap<>(delivery.overrides());
+        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
+        Clients effective = connection.clientsFor(clients.propertiesWith(reach));
+        if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
+            output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());
+        }
+        connection.announceCluster(warnings);
+        return effective;
+    }
+
+    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
+    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
+        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
+        var used = new TreeMap<>(
+                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
+        used.keySet().removeAll(delivery.overrides().keySet());
+        used.forEach((name, value) -> {
+            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
+                output.say(
+                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
+                                + " --command-property.",
+                        name, value);
+            }
+        });
+
+        if (delivery.mode() == SendSettings.Mode.RESILIENT
+                && effective.acks().equals("all")
+                && "false".equals(used.get("enable.idempotence"))) {
+            output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
         }
     }
 

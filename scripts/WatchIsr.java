@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 59585427
+// The formatter notices an edit by this checksum: 6f86e5a6
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -61,8 +61,8 @@ import picocli.CommandLine.TypeConversionException;
  * cluster with two dead nodes can still report 48 of 48. This script therefore also polls the quorum and each node's
  * port. If the quorum doesn't respond and the metadata has stopped changing, the quorum is lost.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code", which
- * connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
+ * which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "watch-isr",
@@ -2092,7 +2092,9 @@ public class WatchIsr implements Callable<Integer> {
             return moves;
         }
 
-        /** Lays out a change for a terminal. The parts that don't fit move to further lines, so that none is cut off. */
+        /**
+         * Lays out a change for a terminal. The parts that don't fit move to further lines, so that none is cut off.
+         */
         static List<String> news(Snapshot before, Snapshot now, int width) {
             List<String> parts = isrMoves(before, now);
             if (!now.countsByTopic().equals(before.countsByTopic())) {

@@ -122,7 +122,9 @@ class Compile {
                 units.stream().flatMap(unit -> dependencyLines(unit, trees)).toList());
     }
 
-    /** Returns the scripts, the tests and the generators. The formatter is left out, because it needs other libraries. */
+    /**
+     * Returns the scripts, the tests and the generators. The formatter is left out, because it needs other libraries.
+     */
     private static List<Path> sources() throws Exception {
         List<Path> sources = new ArrayList<>();
         for (String directory : List.of("scripts", "tests", "generators")) {

@@ -111,9 +111,10 @@ class ArchitectureTest {
         assertEquals(List.of(), find(LIB, Pattern.compile("crashtest\\.faults\\.([a-z]+)"), isOutside));
     }
 
+    /** A class name in a string is allowed, because it starts a process instead of calling the script. */
     @Test
     void theLibraryNeverUsesAScript() throws IOException {
-        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.)\\S+|\\bscripts\\.[A-Z]\\w*"));
+        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.)\\S+|(?<!\")\\bscripts\\.[A-Z]\\w*"));
     }
 
     /** Entry scripts share a package with the standalone scripts, so they would need no import. */

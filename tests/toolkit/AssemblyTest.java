@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.Repository;
 import support.TestCluster;
@@ -27,7 +29,12 @@ class AssemblyTest {
 
     @BeforeEach
     void createCheckout() throws Exception {
-        for (String file : List.of("generators/Format.java", "scripts/lib/core/util/ExitCodes.java")) {
+        List<String> copied = List.of(
+                "generators/Format.java",
+                "generators/JavadocLines.java",
+                "generators/Seal.java",
+                "scripts/lib/core/util/ExitCodes.java");
+        for (String file : copied) {
             write(file, Files.readString(Repository.ROOT.resolve(file)));
         }
         write("jbang-catalog.json", """
@@ -36,12 +43,13 @@ class AssemblyTest {
         write("scripts/lib/core/util/Words.java", """
             //DEPS org.example:words:1.0
             package scripts.lib.core.util;
-            /** Supplies words. */
+            /** Supplies words. %s*/
             public final class Words {
                 public static String hello() { return "Hello"; }
                 public static String unused() { return "Goodbye"; }
             }
-            """);
+            """.formatted(
+                        "This fills the line, until it is indented. ".repeat(2) + "Try it out. "));
         write(STEP + "outline.txt", "The engine:\n  Greeter\n");
         write(STEP + "Greeter.java", """
             package scripts.lib.steps.greet;
@@ -69,6 +77,7 @@ class AssemblyTest {
         String script = read(SCRIPT);
         assertTrue(script.contains("\n//DEPS org.example:words:1.0\n//DESCRIPTION Greets\n"), script);
         assertTrue(script.contains("/** Builds the greeting. */") && !script.contains("Goodbye"), script);
+        assertTrue(script.lines().allMatch(line -> line.length() <= 120), script);
         format("--check").exits(Cli.OK);
 
         // The formatter has cached its result by now.
@@ -108,6 +117,24 @@ class AssemblyTest {
         String unreachable = format().exits(Cli.FAILED).err();
         assertTrue(unreachable.contains("Extra.java imports scripts.lib.checks.Verdict"), unreachable);
         assertTrue(Files.notExists(checkout.resolve(SCRIPT)));
+    }
+
+    /** In each case, the package compiles, but the script wouldn't, or would call other code. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "String | record String() {} | Rename String in scripts/lib/steps/greet",
+                "Extra | import static scripts.lib.core.util.Words.*; record Extra() {} | Refer to a member as",
+                "Extra | import static a.B.main; record Extra() { void run() { main(); } } | Rename main in"
+            })
+    void aNameThatWouldChangeItsMeaningIsRejected(String type, String source, String advice) throws Exception {
+        write(STEP + type + ".java", "package scripts.lib.steps.greet; " + source);
+        replace(STEP + "outline.txt", "Greeter", "Greeter\n" + type);
+
+        String error = format().exits(Cli.FAILED).err();
+
+        assertTrue(error.contains(advice), error);
     }
 
     private TestCluster.Run format(String... options) throws Exception {

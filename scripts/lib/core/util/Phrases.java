@@ -25,8 +25,8 @@ public final class Phrases {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
-    /** Formats numbers in the same way in every locale. */
-    public static String format(String pattern, Object... values) {
+    /** Fills in a format string, with the same digits in every locale. */
+    public static String fill(String pattern, Object... values) {
         return String.format(Locale.ROOT, pattern, values);
     }
 }

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it is harmful.
+ * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it is
+ * harmful.
  *
  * @param effectTimeout how long to wait for evidence after the user's kill command has returned
  */

@@ -29,12 +29,12 @@ public final class Formats {
     public static String summaryLine(LoadSummary run, String phase) {
         String line = "%d" + phase + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
                 + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.";
-        return Phrases.format(line, apacheFigures(run));
+        return Phrases.fill(line, apacheFigures(run));
     }
 
     static String intervalLine(LoadSummary interval) {
         String line = "%d records sent, %.1f records/sec (%.2f MB/sec), %.1f ms avg latency, %.1f ms max latency.";
-        return Phrases.format(line, apacheFigures(interval));
+        return Phrases.fill(line, apacheFigures(interval));
     }
 
     private static Object[] apacheFigures(LoadSummary run) {
@@ -53,13 +53,13 @@ public final class Formats {
 
     private static String row(String label, Object count, UnaryOperator<String> cell) {
         var cells = Stream.concat(Stream.of(label, count), FIGURES.stream().map(cell));
-        return Phrases.format(ROW, cells.toArray());
+        return Phrases.fill(ROW, cells.toArray());
     }
 
     private static String cell(Histogram us, String figure) {
         double ms = Latencies.ms(us, figure);
-        String exact = us.getTotalCount() == 0 ? "-" : Phrases.format("%.2f", ms);
-        return exact.length() <= CELL_WIDTH ? exact : Phrases.format("%.0f", ms);
+        String exact = us.getTotalCount() == 0 ? "-" : Phrases.fill("%.2f", ms);
+        return exact.length() <= CELL_WIDTH ? exact : Phrases.fill("%.0f", ms);
     }
 
     public static String errors(LoadResult result) {
@@ -75,12 +75,12 @@ public final class Formats {
                 values.put(Output.printable(id.group() + ":" + id.name() + ":" + id.tags()), metric.metricValue()));
 
         String column = "%-" + values.keySet().stream().mapToInt(String::length).reduce(1, Math::max) + "s";
-        out.println(Phrases.format("%n" + column + "   Value", "Metric Name"));
-        values.forEach((name, value) -> out.println(Phrases.format(column + " : %s", name, plain(value))));
+        out.println(Phrases.fill("%n" + column + "   Value", "Metric Name"));
+        values.forEach((name, value) -> out.println(Phrases.fill(column + " : %s", name, plain(value))));
     }
 
     static String plain(Object value) {
-        return Phrases.format(value instanceof Double ? "%.3f" : "%s", value);
+        return Phrases.fill(value instanceof Double ? "%.3f" : "%s", value);
     }
 
     public static Map<String, Object> fields(LoadSummary run) {

@@ -24,7 +24,7 @@ public abstract class LoadEvents extends LoadWarnings {
     public void onNewError(Exception error, Duration waited) {
         if (error instanceof TimeoutException) {
             double seconds = waited.toMillis() / 1e3;
-            messages.accept(Phrases.format("The first timeout occurred after a send had waited %.1f s.", seconds));
+            messages.accept(Phrases.fill("The first timeout occurred after a send had waited %.1f s.", seconds));
         } else {
             String type = error.getClass().getSimpleName();
             messages.accept(type + " occurred for the first time: " + error.getMessage());

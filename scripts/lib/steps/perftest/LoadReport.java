@@ -71,7 +71,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
             String left = Terminal.left(progress.finished() == 0 ? 0 : progress.share(), progress.seconds());
             terminal.bar(
                     progress.share(),
-                    Phrases.format("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
+                    Phrases.fill("%.0f records/s, %s", progress.finished() / progress.seconds(), left));
         }
     }
 

@@ -7,7 +7,10 @@ import java.util.Map;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
-/** The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are incomplete. */
+/**
+ * The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are
+ * incomplete.
+ */
 public record LoadResult(
         LoadSummary summary,
         Map<String, Long> errors,

@@ -48,6 +48,6 @@ public record Objective(String text, LatencyKind kind, String figure, double lim
             return Optional.of(missed + Phrases.countOf(run.failed(), "send") + " failed.");
         }
         String unit = atLeast() || figure.equals("failed") ? "" : " ms";
-        return Optional.of(missed + Phrases.format("The measured value was %.2f%s.", value, unit));
+        return Optional.of(missed + Phrases.fill("The measured value was %.2f%s.", value, unit));
     }
 }

@@ -9,7 +9,10 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** What is known about an attempt to send a record. A failed record certainly wasn't written, but an indeterminate one may have been. */
+/**
+ * What is known about an attempt to send a record. A failed record certainly wasn't written, but an indeterminate one
+ * may have been.
+ */
 public enum Outcome {
     ACKNOWLEDGED,
     FAILED,

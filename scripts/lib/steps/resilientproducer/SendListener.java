@@ -3,7 +3,10 @@ package scripts.lib.steps.resilientproducer;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not block. */
+/**
+ * Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not
+ * block.
+ */
 public interface SendListener {
     default void onLedgerRenamed(Path unfinishedLedger) {}
 

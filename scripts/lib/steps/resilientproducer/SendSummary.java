@@ -3,7 +3,10 @@ package scripts.lib.steps.resilientproducer;
 import java.util.List;
 import java.util.Map;
 
-/** The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by partition. */
+/**
+ * The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by
+ * partition.
+ */
 public record SendSummary(
         long messages,
         long acknowledged,

@@ -22,14 +22,21 @@ import scripts.lib.core.os.LocalProcess;
 import support.ChildArchive;
 import support.TestCluster;
 
-/** Checks, without an engine, which Docker endpoint kill-node uses and how it reports one it cannot reach. */
-@Tag("processes")
-@Tag("slow")
+/**
+ * Checks, without an engine, which Docker endpoint kill-node uses and how it reports one it cannot reach. The answers
+ * depend on whether the lab's ports are open. So the tests run in the Docker lane, whose containers publish them.
+ */
+@Tag("docker")
 class DockerEndpointTest {
     @TempDir
     Path home;
 
     private record Ended(int code, String said) {}
+
+    @BeforeAll
+    static void freeThePorts() throws Exception {
+        TestCluster.down();
+    }
 
     /** Runs kill-node in its own JVM without the user's Docker settings. */
     private Ended killNode(Map<String, String> environment, String... options) throws Exception {
@@ -250,7 +257,6 @@ class DockerEndpointTest {
     @Tag("nightly")
     @Test
     void anInterruptedLabEndsComposeAndWhatItStarted() throws Exception {
-        TestCluster.down(); // The lab checks that the compose file's ports are free.
         HttpServer engine = engineWithoutContainers();
         Path bin = Files.createDirectory(home.resolve("bin")),
                 pid = home.resolve("pid"),
@@ -284,7 +290,6 @@ class DockerEndpointTest {
     /** Ctrl-C in a terminal reaches all that runs there, unless it has a session of its own. */
     @Test
     void ctrlCDoesNotCutOffWhatAFailedLabCleansUp() throws Exception {
-        TestCluster.down(); // The lab checks that the compose file's ports are free.
         HttpServer engine = engineWithoutContainers();
         Path bin = Files.createDirectory(home.resolve("bin")), down = home.resolve("down"), out = home.resolve("out");
         String cases = " *' up '*) exit 1 ;; *' down '*) echo began > %1$s; sleep 1; echo ended >> %1$s; exit 1 ;; ";

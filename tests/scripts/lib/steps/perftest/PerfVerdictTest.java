@@ -9,7 +9,9 @@ import java.io.StringWriter;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.*;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.*;
@@ -241,26 +243,30 @@ public class PerfVerdictTest {
     void theSloStillDecidesIfTheReaderClosesThePipe() {
         assertEquals(
                 Cli.MISSED,
-                runWithClosedPipe(TestLoads.stubbed(new OnePartition(), consumer()), "--slo", "throughput=1000000"));
+                runWithClosedPipe(
+                        () -> true, TestLoads.stubbed(new OnePartition(), consumer()), "--slo", "throughput=1000000"));
     }
 
     @Test
     void aClosedPipeHidesNoFailureOfEverySend() {
+        AtomicBoolean hasFailed = new AtomicBoolean();
         KnownProducer rejecting = new KnownProducer(-1, null) {
             @Override
             public Exception failure(int i) {
+                hasFailed.set(true);
                 return new RecordTooLargeException("The record is too large.");
             }
         };
 
-        assertEquals(Cli.ALL_FAILED, runWithClosedPipe(TestLoads.stubbed(rejecting, null)));
+        // A pipe that closes before the first send would end a load in which nothing has failed.
+        assertEquals(Cli.ALL_FAILED, runWithClosedPipe(hasFailed::get, TestLoads.stubbed(rejecting, null)));
     }
 
-    private static int runWithClosedPipe(Connector connector, String... options) {
+    private static int runWithClosedPipe(BooleanSupplier isClosed, Connector connector, String... options) {
         PrintWriter closed = new PrintWriter(new StringWriter()) {
             @Override
             public boolean checkError() {
-                return true;
+                return isClosed.getAsBoolean();
             }
         };
         String load = "--topic t --duration 10m --throughput 100 --record-size 10 --reporting-interval 100";

@@ -24,20 +24,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryTestCases;
+import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.LoadLedger;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.checks.delivery.PowerLoss;
-import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
-import scripts.lib.checks.reported.StoredOptions;
-import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.checks.StoredOptions;
+import scripts.lib.options.checks.TopicOption;
+import scripts.lib.options.checks.VerdictOutput;
 
 /**
  * Reads a topic and compares it with the ledgers of the producers that wrote it; docs/reference/checks.md defines the
@@ -95,13 +97,13 @@ public class CheckDelivery implements Callable<Integer> {
     StoredOptions word = new StoredOptions();
 
     @Mixin
-    TopicFilter topics = new TopicFilter();
+    TopicOption topics = new TopicOption();
 
     @Mixin
     VerdictOutput output = new VerdictOutput();
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -127,7 +129,7 @@ public class CheckDelivery implements Callable<Integer> {
                     "--events-from doesn't work with a perf ledger, which has no timestamps. Remove the"
                             + " option, or pass a ledger from resilient-producer.");
         }
-        junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics));
+        junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics.filter()));
         return runAndPrint(() -> check(isLoad));
     }
 
@@ -144,27 +146,30 @@ public class CheckDelivery implements Callable<Integer> {
                 "--events-from works only with ledgers, so it can't be combined with --stored."
                         + " Remove one of the two options.");
 
-        Set<String> where = topics.explicitTopics();
+        Set<String> where = topics.filter().explicitTopics();
         Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         LogFiles.readAll(files(), said);
-        return runAndPrint(() -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())));
+        return runAndPrint(() -> List.of(
+                ReportedStoredCheck.run(ResultWriter.recordingIn(common), said, word.recordId(), where, Map.of())));
     }
 
     private List<Verdict<?>> check(boolean isLoad) throws Exception {
         if (isLoad) {
             PowerLoss powerLoss = PowerCuts.read(files().get(0), null);
-            return List.copyOf(DeliveryCheck.checkLoad(common, files(), topics, powerLoss));
+            return List.copyOf(
+                    DeliveryCheck.checkLoad(ResultWriter.recordingIn(common), files(), topics.filter(), powerLoss));
         }
         if (!DeliveryCheck.isWitnessed(files().get(0))) {
-            return List.copyOf(DeliveryCheck.checkEachTopic(common, files(), eventsFrom, topics));
+            return List.copyOf(DeliveryCheck.checkEachTopic(
+                    ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter()));
         }
 
-        List<String> unchecked = UncheckedTraffic.report(common, files());
+        List<String> unchecked = ResultWriter.emit(UncheckedTraffic.find(files()), Diagnosis.ENGLISH, common);
         output.addUnchecked(unchecked);
         try {
-            return DeliveryCheck.checkClients(common, files(), eventsFrom, topics);
+            return DeliveryCheck.checkClients(ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter());
         } catch (Cli.Exit noVerdict) {
             unchecked.forEach(sentence -> common.say("%s", sentence));
             throw noVerdict;

@@ -19,11 +19,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
-import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.checks.VerdictOutput;
 
 /**
  * Compares the ledger of a consumer group with its topic, its committed offsets and its output topic;
@@ -53,7 +54,7 @@ public class CheckProcessing implements Callable<Integer> {
     VerdictOutput output = new VerdictOutput();
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -76,7 +77,7 @@ public class CheckProcessing implements Callable<Integer> {
     private List<ProcessingVerdict> check() throws Exception {
         List<ProcessingVerdict> verdicts = new ArrayList<>();
         for (List<File> ofGroup : ProcessingChecker.byGroup(files)) {
-            ProcessingVerdict verdict = ProcessingChecker.check(common, ofGroup);
+            ProcessingVerdict verdict = ProcessingChecker.check(ResultWriter.recordingIn(common), ofGroup);
             output.print(common, verdict);
             verdicts.add(verdict);
             if (verdict.outcome().interrupted()) break;

@@ -17,12 +17,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
-import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.checks.verdict.VerdictOutput;
-import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.checks.VerdictOutput;
+import scripts.lib.options.cluster.NodesFolder;
 
 /**
  * Compares the replicas of each partition up to the high watermark: offsets, leader epochs, checksums and, by these,
@@ -62,7 +62,7 @@ public class CheckReplicas implements Callable<Integer> {
     VerdictOutput output = new VerdictOutput();
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -79,11 +79,17 @@ public class CheckReplicas implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        LocalCluster.connectIfTyped(home.dataDir, common);
-        ReplicaCheck check = new ReplicaCheck(common, topics, home.dataDir);
+        home.connectIfTyped(common);
+        ReplicaCheck check = new ReplicaCheck(common, common, topics, home.dataDir);
         junit.expect(() -> List.of(ReplicaVerdict.QUESTION));
-        ReplicaVerdict verdict = junit.run("check-replicas", check::run, found -> found.addTo(junit));
+        ReplicaVerdict verdict = junit.run("check-replicas", () -> compare(check), found -> found.addTo(junit));
         output.printOnly(common, verdict.shortForm(), verdict.lines());
         return verdict.exitCode();
+    }
+
+    private ReplicaVerdict compare(ReplicaCheck check) throws Exception {
+        ReplicaVerdict verdict = check.compareAll();
+        ResultWriter.emit(verdict, common);
+        return verdict;
     }
 }

@@ -20,14 +20,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.topic.TopicContents;
 import scripts.lib.checks.topic.TopicVerdict;
-import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.checks.VerdictOutput;
 
 /**
  * Reads a topic from its first to its last offset, as consumers with read_committed see it, and says what is wrong with
@@ -85,7 +86,7 @@ public class CheckTopic implements Callable<Integer> {
     VerdictOutput output = new VerdictOutput();
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -123,9 +124,9 @@ public class CheckTopic implements Callable<Integer> {
     private TopicVerdict check(String topic) throws Exception {
         long memory = Runtime.getRuntime().maxMemory() / 2;
         TopicContents contents = new TopicContents(topic, identity, uniqueKeys, memory);
-        TopicReader.read(common, contents);
+        TopicReader.read(ResultWriter.recordingIn(common), contents);
         TopicVerdict verdict = contents.verdict();
-        common.emit("verdict", verdict.fields().toArray());
+        ResultWriter.emit(verdict, common);
         return verdict;
     }
 }

@@ -24,19 +24,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.ClusterAction;
-import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.ClusterStatus;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.EmbeddedCluster;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeLog;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.cluster.ClusterOptions;
+import scripts.lib.options.cluster.NodesFolder;
 
 /**
  * The embedded cluster: JVMs of the stock broker on loopback, by default three combined broker and controller nodes
@@ -139,10 +140,10 @@ public class Cluster implements Callable<Integer> {
             return Cli.OK;
         }
 
-        EmbeddedCluster cluster = new EmbeddedCluster(home.dataDir, options, common);
+        EmbeddedCluster cluster = new EmbeddedCluster(home.dataDir, options.toSettings(), common);
         Optional<NamedCluster> chosen = NamedCluster.find(common);
         chosen.filter(NamedCluster::isTyped).ifPresent(named -> {
-            cluster.local().requireNotMistakenFor(named, common);
+            NodesFolder.requireNotMistakenFor(cluster.local(), named, common);
             if (!cluster.local().exists()) {
                 common.warnAboutUnused(named.origin(), "--port-base and --data-dir choose the local cluster");
             }
@@ -188,7 +189,7 @@ public class Cluster implements Callable<Integer> {
         }
 
         List<String> options = new ArrayList<>();
-        if (!cluster.dataDir.equals(NodesFolder.defaultDataDir()) || other.isPresent()) {
+        if (!cluster.dataDir.equals(DataDirs.defaultDataDir()) || other.isPresent()) {
             options.addAll(List.of("-b", cluster.shape().bootstrap(), "--data-dir", cluster.dataDir.toString()));
             if (cluster.shape().security() != ClusterShape.Security.NONE) {
                 options.addAll(List.of(

@@ -25,8 +25,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.FormerOptions;
@@ -46,6 +45,7 @@ import scripts.lib.crashtest.run.OutDirectory;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
+import scripts.lib.options.checks.JUnitOption;
 
 /** Tests an unmodified application. See docs/guides/test-your-application.md. */
 @Command(
@@ -103,7 +103,7 @@ public class CrashTest implements Callable<Integer> {
     boolean replaces;
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     Cli.Common common = new Cli.Common() {
@@ -160,8 +160,7 @@ public class CrashTest implements Callable<Integer> {
             return new Discovery(options, common, outDirectory()).run();
         }
         if (explore.isRequested()) {
-            var setup =
-                    new Exploration.Setup(explore, Optional.ofNullable(seed), out, NodesFolder.defaultDataDir(), "en");
+            var setup = new Exploration.Setup(explore, Optional.ofNullable(seed), out, DataDirs.defaultDataDir(), "en");
             var trials = new CrashTrials(
                     CrashTest::runTrial, common, options, outDirectory(), includesCalls || seed == null);
             return new Exploration(setup, junit, trials).run();

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 80f24b96
+// The formatter notices an edit by this checksum: e0b63615
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -2473,13 +2473,17 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         public NodeClient(Clients clients, Node node) {
+            this(clients, node, MAX_RESPONSE_BYTES);
+        }
+
+        public NodeClient(Clients clients, Node node, int maxResponseBytes) {
             this.clients = clients;
             this.node = node;
-            network = Clients.create(NodeClient::newNetwork, clients.properties());
+            network = Clients.create(properties -> newNetwork(properties, maxResponseBytes), clients.properties());
         }
 
         /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
-        private static NetworkClient newNetwork(Properties properties) {
+        private static NetworkClient newNetwork(Properties properties, int maxResponseBytes) {
             var config = new AdminClientConfig(properties);
             var log = new LogContext();
             var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
@@ -2489,7 +2493,7 @@ public class CreateTopic implements Callable<Integer> {
             }
 
             var selector = new org.apache.kafka.common.network.Selector(
-                    MAX_RESPONSE_BYTES,
+                    maxResponseBytes,
                     NO_IDLE_TIMEOUT,
                     new Metrics(),
                     Time.SYSTEM,

@@ -24,13 +24,12 @@ import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
-import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.options.cluster.NodesFolder;
 import scripts.lib.steps.killnode.Access;
 import scripts.lib.steps.killnode.NodeRuntime;
 import scripts.lib.steps.killnode.RuntimeKind;
@@ -94,7 +93,7 @@ public class Dashboard implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        LocalCluster.connectIfTyped(home.dataDir, common);
+        home.connectIfTyped(common);
         if (inputs.isEmpty()) common.requireReachable();
         Report report = report();
         List<ReportRun> runs =

@@ -15,8 +15,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.health.ClusterHealth;
 import scripts.lib.cluster.health.HealthEvent;
 import scripts.lib.cluster.health.HealthQuery;
@@ -26,6 +24,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.options.cluster.NodesFolder;
 
 /**
  * Shows a cluster's problems and unwritable partitions on one screen, and predicts whether a node can restart safely.
@@ -71,7 +70,7 @@ public class Health implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        LocalCluster.connectIfTyped(home.dataDir, common);
+        home.connectIfTyped(common);
         Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
         ClusterHealth health = HealthQuery.run(common, nodeToRestart, home.dataDir);
         Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));

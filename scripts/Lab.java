@@ -23,8 +23,6 @@ import org.apache.kafka.clients.admin.*;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -37,6 +35,8 @@ import scripts.lib.experiments.explore.ExploreOptions;
 import scripts.lib.experiments.explore.LabTrials;
 import scripts.lib.experiments.lab.LabOptions;
 import scripts.lib.experiments.lab.LabRun;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.cluster.NodesFolder;
 import scripts.lib.steps.killnode.RuntimeKind;
 
 /**
@@ -103,7 +103,7 @@ public class Lab implements Callable<Integer> {
     boolean keep;
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     NodesFolder home = new NodesFolder();

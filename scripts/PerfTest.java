@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 2147dc25
+// The formatter notices an edit by this checksum: dd1760e4
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -4448,13 +4448,17 @@ public class PerfTest implements Callable<Integer> {
         }
 
         public NodeClient(Clients clients, Node node) {
+            this(clients, node, MAX_RESPONSE_BYTES);
+        }
+
+        public NodeClient(Clients clients, Node node, int maxResponseBytes) {
             this.clients = clients;
             this.node = node;
-            network = Clients.create(NodeClient::newNetwork, clients.properties());
+            network = Clients.create(properties -> newNetwork(properties, maxResponseBytes), clients.properties());
         }
 
         /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
-        private static NetworkClient newNetwork(Properties properties) {
+        private static NetworkClient newNetwork(Properties properties, int maxResponseBytes) {
             var config = new AdminClientConfig(properties);
             var log = new LogContext();
             var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
@@ -4464,7 +4468,7 @@ public class PerfTest implements Callable<Integer> {
             }
 
             var selector = new org.apache.kafka.common.network.Selector(
-                    MAX_RESPONSE_BYTES,
+                    maxResponseBytes,
                     NO_IDLE_TIMEOUT,
                     new Metrics(),
                     Time.SYSTEM,
@@ -4891,6 +4895,25 @@ public class PerfTest implements Callable<Integer> {
         /** Fills in a format string, with the same digits in every locale. */
         public static String fill(String pattern, Object... values) {
             return String.format(Locale.ROOT, pattern, values);
+        }
+    }
+
+    /**
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so {@link
+     * QuorumSample}
+     * decides whether a response proves that there is an active controller.
+     */
+    public static final class QuorumQuery {
+        /** Asks through any broker, with the admin client's own timeout. */
+        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
+            return describe(admin, null);
+        }
+
+        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
+                throws ExecutionException, InterruptedException {
+            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
+                    .quorumInfo()
+                    .get();
         }
     }
 
@@ -5622,15 +5645,15 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** A request that is denied or unsupported says nothing about the quorum. */
+        /**
+         * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
+         * responds
+         * for some seconds. That only delays one hint, so this doesn't judge the voters' fetch times as the observer
+         * does.
+         */
         private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
             try {
-                var options = new DescribeMetadataQuorumOptions()
-                        .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
-                return client.admin()
-                                .describeMetadataQuorum(options)
-                                .quorumInfo()
-                                .get()
+                return QuorumQuery.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
                                 .leaderId()
                         < 0;
             } catch (ExecutionException e) {

@@ -13,12 +13,12 @@ import java.io.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
 import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.StandardStream;
-import scripts.lib.faults.power.CutOptions;
 import scripts.lib.faults.power.PowerCut;
+import scripts.lib.options.cluster.CutOptions;
+import scripts.lib.options.cluster.NodesFolder;
 
 /**
  * Does to nodes of the embedded cluster what a power cut may do: kills them, and takes from each partition's log what
@@ -67,9 +67,9 @@ public class PowerOff implements Callable<Integer> {
         LocalCluster cluster = new LocalCluster(home.dataDir);
         NamedCluster.find(common)
                 .filter(named -> named.isTyped() || !common.isTyped("--data-dir"))
-                .ifPresent(named -> cluster.requireNotMistakenFor(named, common));
+                .ifPresent(named -> NodesFolder.requireNotMistakenFor(cluster, named, common));
 
-        PowerCut cut = new PowerCut(home.dataDir, options, common);
+        PowerCut cut = new PowerCut(home.dataDir, options.toSettings(), common);
         if (undo) {
             cut.undo();
         } else {

@@ -119,6 +119,6 @@ public class ProbeCluster implements Callable<Integer> {
     }
 
     Probe probe() {
-        return new Probe(common, topic, checkTimeout, all);
+        return new Probe(common, common, topic, checkTimeout, all);
     }
 }

@@ -14,11 +14,11 @@ package scripts;
 import java.io.*;
 import java.util.concurrent.*;
 import picocli.CommandLine.*;
-import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.options.clients.GroupOptions;
 
 /**
  * Processes records with the members of a consumer group while the cluster fails and recovers: the counterpart of
@@ -58,6 +58,6 @@ public class ResilientConsumer implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return new ProcessingGroup(options, common).run();
+        return new ProcessingGroup(options.toSettings(), common, common).run();
     }
 }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 9b99ffea
+// The formatter notices an edit by this checksum: a992ed50
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -3750,13 +3750,17 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         public NodeClient(Clients clients, Node node) {
+            this(clients, node, MAX_RESPONSE_BYTES);
+        }
+
+        public NodeClient(Clients clients, Node node, int maxResponseBytes) {
             this.clients = clients;
             this.node = node;
-            network = Clients.create(NodeClient::newNetwork, clients.properties());
+            network = Clients.create(properties -> newNetwork(properties, maxResponseBytes), clients.properties());
         }
 
         /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
-        private static NetworkClient newNetwork(Properties properties) {
+        private static NetworkClient newNetwork(Properties properties, int maxResponseBytes) {
             var config = new AdminClientConfig(properties);
             var log = new LogContext();
             var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
@@ -3766,7 +3770,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
 
             var selector = new org.apache.kafka.common.network.Selector(
-                    MAX_RESPONSE_BYTES,
+                    maxResponseBytes,
                     NO_IDLE_TIMEOUT,
                     new Metrics(),
                     Time.SYSTEM,
@@ -4221,6 +4225,25 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns a phrase such as "1 record" or "2 records". */
         public static String countOf(long count, String noun) {
             return count + " " + noun + (count == 1 ? "" : "s");
+        }
+    }
+
+    /**
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so {@link
+     * QuorumSample}
+     * decides whether a response proves that there is an active controller.
+     */
+    public static final class QuorumQuery {
+        /** Asks through any broker, with the admin client's own timeout. */
+        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
+            return describe(admin, null);
+        }
+
+        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
+                throws ExecutionException, InterruptedException {
+            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
+                    .quorumInfo()
+                    .get();
         }
     }
 
@@ -4952,15 +4975,15 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** A request that is denied or unsupported says nothing about the quorum. */
+        /**
+         * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
+         * responds
+         * for some seconds. That only delays one hint, so this doesn't judge the voters' fetch times as the observer
+         * does.
+         */
         private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
             try {
-                var options = new DescribeMetadataQuorumOptions()
-                        .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
-                return client.admin()
-                                .describeMetadataQuorum(options)
-                                .quorumInfo()
-                                .get()
+                return QuorumQuery.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
                                 .leaderId()
                         < 0;
             } catch (ExecutionException e) {

@@ -61,6 +61,6 @@ public class WatchLeaders implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return new LeaderWatch(common, topics, internal).watch() ? 0 : 130;
+        return new LeaderWatch(common, common, topics, internal).watch() ? 0 : 130;
     }
 }

@@ -35,13 +35,13 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.DeliveryVerdict;
-import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.ReportedProcessedCheck;
-import scripts.lib.checks.reported.ReportedRecordsOptions;
-import scripts.lib.checks.verdict.GuaranteeOption;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.OverallVerdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
@@ -61,6 +61,10 @@ import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.options.checks.GuaranteeOption;
+import scripts.lib.options.checks.JUnitOption;
+import scripts.lib.options.checks.ReportedRecordsOptions;
+import scripts.lib.options.checks.TopicOption;
 import scripts.lib.steps.resilientproducer.LedgerWriter;
 
 /**
@@ -139,10 +143,10 @@ public class Witness implements Callable<Integer> {
     ReportedRecordsOptions reported = new ReportedRecordsOptions();
 
     @Mixin
-    TopicFilter topics = new TopicFilter();
+    TopicOption topics = new TopicOption();
 
     @Mixin
-    JUnitReport junit = new JUnitReport();
+    JUnitOption junit = new JUnitOption();
 
     @Mixin
     public Cli.Common common = new Cli.Common();
@@ -222,7 +226,8 @@ public class Witness implements Callable<Integer> {
         reported.finish(common);
         activeFaults.forEach(this::reportHits);
         if (Files.isRegularFile(ledgerFile)) {
-            overall.addUnchecked(UncheckedTraffic.report(common, List.of(ledgerFile.toFile())));
+            overall.addUnchecked(
+                    ResultWriter.emit(UncheckedTraffic.find(List.of(ledgerFile.toFile())), Diagnosis.ENGLISH, common));
         }
         if (programExitCode != Cli.OK && programExitCode != Cli.INTERRUPTED && !isProgramStopped) {
             String failure = "the program exited with code " + programExitCode;
@@ -277,7 +282,7 @@ public class Witness implements Callable<Integer> {
         OwnFiles.requireOurs(file, "a witness ledger", LEDGER_PREFIXES);
         try {
             backUpIfUnfinished(file);
-            return new WitnessLedger(file, common);
+            return new WitnessLedger(file, common, common);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, Failures.notWritten("--ledger " + file, e));
         }
@@ -411,11 +416,12 @@ public class Witness implements Callable<Integer> {
     private void checkLedger(Path ledgerFile) throws Exception {
         List<File> ledgers = List.of(ledgerFile.toFile());
         junit.addResult(LEDGER_NOT_EMPTY, null);
-        junit.expect(() -> DeliveryTestCases.forLedgers("witness", ledgers, topics));
+        junit.expect(() -> DeliveryTestCases.forLedgers("witness", ledgers, topics.filter()));
 
         try {
-            List<Verdict<?>> verdicts =
-                    junit.run("witness", () -> DeliveryCheck.checkClients(common, ledgers, null, topics));
+            List<Verdict<?>> verdicts = junit.run(
+                    "witness",
+                    () -> DeliveryCheck.checkClients(ResultWriter.recordingIn(common), ledgers, null, topics.filter()));
             for (Verdict<?> verdict : verdicts) {
                 if (verdict instanceof DeliveryVerdict delivery) {
                     producedTopics.add(delivery.topic());
@@ -423,9 +429,10 @@ public class Witness implements Callable<Integer> {
             }
 
             printVerdicts(verdicts);
-            isLedgerDisposable = Verdict.worst(verdicts) == Verdict.Result.PASS;
+            isLedgerDisposable = Verdict.worst(verdicts) == Result.PASS;
         } finally {
-            String arguments = connectionArguments() + topics.toArguments() + Invocation.quote(ledgerFile.toString());
+            String arguments =
+                    connectionArguments() + topics.filter().toArguments() + Invocation.quote(ledgerFile.toString());
             if (!isLedgerDisposable) {
                 common.say("To repeat the check, run: ./jbang check-delivery %s", arguments);
             }
@@ -435,14 +442,16 @@ public class Witness implements Callable<Integer> {
     /** Compares the records that the program itself reported with the log, if the user requested that check. */
     private void checkReported(Path ledgerFile) throws Exception {
         if (guarantee.value.forbidsDuplicates() && producedTopics.isEmpty() && !reported.isRequested()) {
-            printVerdicts(
-                    junit.run("witness", () -> List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common))));
+            printVerdicts(junit.run(
+                    "witness",
+                    () -> List.of(
+                            ReportedProcessedCheck.reportNoEvidenceOfDuplicates(ResultWriter.recordingIn(common)))));
         }
         if (!reported.isRequested()) {
             return;
         }
-        List<? extends Verdict<?>> verdicts =
-                junit.run("witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics));
+        List<? extends Verdict<?>> verdicts = junit.run(
+                "witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics.filter()));
         if (!verdicts.isEmpty() && !common.json) {
             common.say("The next verdict comes from a separate check, which relies on the program's"
                     + " output instead of its Kafka traffic.");
@@ -455,7 +464,8 @@ public class Witness implements Callable<Integer> {
     private void printVerdicts(List<? extends Verdict<?>> verdicts) {
         verdicts.forEach(overall::add);
         if (!common.json) {
-            verdicts.forEach(verdict -> verdict.print(common.out, TerminalWidth.of(common.out)));
+            verdicts.forEach(
+                    verdict -> verdict.longForm(TerminalWidth.of(common.out)).forEach(common.out::println));
         }
     }
 

@@ -20,12 +20,14 @@
 //SOURCES ../lib/core/cli/SecretPlaces.java
 //SOURCES ../lib/core/cli/SecretValue.java
 //SOURCES ../lib/core/cli/Secrets.java
+//SOURCES ../lib/core/cli/Session.java
 //SOURCES ../lib/core/cli/ShellWords.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/connection/Clients.java
 //SOURCES ../lib/core/connection/ClusterChoice.java
+//SOURCES ../lib/core/connection/ClusterConnection.java
 //SOURCES ../lib/core/connection/ConnectedAdmin.java
 //SOURCES ../lib/core/connection/Contact.java
 //SOURCES ../lib/core/connection/Endpoint.java
@@ -37,4 +39,6 @@
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java
 //SOURCES ../lib/core/util/ExitCodes.java
+//SOURCES ../lib/core/util/Notices.java
+//SOURCES ../lib/core/util/Reporter.java
 //SOURCES ../lib/core/util/TextDecoder.java

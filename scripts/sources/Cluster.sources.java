@@ -4,4 +4,8 @@
 //SOURCES ../lib/cluster/embedded/ClusterStatus.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodeLog.java
+//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/TextFile.java
+//SOURCES ../lib/options/cluster/BrokerPropertyOption.java
+//SOURCES ../lib/options/cluster/ClusterOptions.java
+//SOURCES ../lib/options/cluster/NodesFolder.java

@@ -1,16 +1,17 @@
 // Generated for scripts/Completion.java by './jbang format'. Do not edit.
 //SOURCES CrashTest.sources.java
 //SOURCES Lab.sources.java
-//SOURCES FailoverMatrix.sources.java
 //SOURCES Dashboard.sources.java
+//SOURCES FailoverMatrix.sources.java
 //SOURCES Witness.sources.java
-//SOURCES CheckDelivery.sources.java
 //SOURCES Grade.sources.java
+//SOURCES CheckReplicas.sources.java
+//SOURCES CheckTopic.sources.java
 //SOURCES Health.sources.java
+//SOURCES PowerOff.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
 //SOURCES FindMaxRate.sources.java
-//SOURCES CheckTopic.sources.java
 //SOURCES ConsumerPerf.sources.java
 //FILES completion.bash=../lib/core/cli/completion/completion.bash
 //FILES completion.fish=../lib/core/cli/completion/completion.fish

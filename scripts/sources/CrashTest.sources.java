@@ -4,11 +4,11 @@
 //SOURCES Engine.sources.java
 //SOURCES WitnessProxy.sources.java
 //SOURCES MergeLatency.sources.java
-//SOURCES ../lib/checks/log/NodeConnection.java
 //SOURCES ../lib/cluster/network/TcpProxy.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/PrivateCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
+//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
@@ -149,3 +149,5 @@
 //SOURCES ../lib/experiments/engine/SetupReporter.java
 //SOURCES ../lib/experiments/scenario/ScenarioTargets.java
 //SOURCES ../lib/experiments/scenario/TypedOptions.java
+//SOURCES ../lib/options/checks/JUnitOption.java
+//SOURCES ../lib/options/cluster/BrokerPropertyOption.java

@@ -1,7 +1,7 @@
 // Generated for scripts/lib/cluster/embedded/EmbeddedCluster.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
 //SOURCES ../lib/cluster/embedded/ClusterEnd.java
-//SOURCES ../lib/cluster/embedded/ClusterOptions.java
+//SOURCES ../lib/cluster/embedded/ClusterSettings.java
 //SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeEnd.java
@@ -18,4 +18,5 @@
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
+//SOURCES ../lib/core/observer/QuorumQuery.java
 //SOURCES ../lib/core/os/PortOwner.java

@@ -1,9 +1,8 @@
 // Generated for scripts/lib/experiments/engine/Engine.java by './jbang format'. Do not edit.
-//SOURCES PowerOff.sources.java
 //SOURCES ExperimentCluster.sources.java
 //SOURCES Outage.sources.java
-//SOURCES Watcher.sources.java
 //SOURCES ProbeCluster.sources.java
+//SOURCES Watcher.sources.java
 //SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties
 //FILES engine-messages_ru.properties=../lib/experiments/engine/engine-messages_ru.properties
@@ -37,7 +36,7 @@
 //FILES scenarios/zombie.txt=../lib/experiments/scenario/builtin/zombie.txt
 //SOURCES ../lib/checks/delivery/PowerCuts.java
 //SOURCES ../lib/checks/delivery/PowerLoss.java
-//SOURCES ../lib/cluster/embedded/ClusterOptions.java
+//SOURCES ../lib/cluster/embedded/ClusterSettings.java
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
@@ -45,6 +44,7 @@
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/EventSink.java
+//SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
@@ -81,4 +81,12 @@
 //SOURCES ../lib/faults/node/CommandEvidence.java
 //SOURCES ../lib/faults/node/Faults.java
 //SOURCES ../lib/faults/node/LinkFaultInjector.java
+//SOURCES ../lib/faults/power/CutSettings.java
+//SOURCES ../lib/faults/power/DiskCut.java
+//SOURCES ../lib/faults/power/DyingNode.java
+//SOURCES ../lib/faults/power/FlushPolicy.java
+//SOURCES ../lib/faults/power/PowerCut.java
+//SOURCES ../lib/faults/power/Unsynced.java
+//SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/steps/killnode/ForecastEvent.java
 //SOURCES ../lib/steps/watchisr/IsrEvents.java

@@ -4,7 +4,6 @@
 //SOURCES EmbeddedCluster.sources.java
 //FILES explore-messages.properties=../lib/experiments/explore/explore-messages.properties
 //FILES explore-messages_ru.properties=../lib/experiments/explore/explore-messages_ru.properties
-//SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/RepeatCommand.java
 //SOURCES ../lib/core/os/LivePrograms.java

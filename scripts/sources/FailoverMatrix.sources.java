@@ -6,7 +6,6 @@
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES ResilientConsumer.sources.java
 //SOURCES ../ResilientConsumer.java
-//SOURCES ../lib/checks/reported/StoredOptions.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/OffsetReset.java
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
@@ -53,6 +52,7 @@
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/UserGroup.java
+//SOURCES ../lib/options/checks/StoredOptions.java
 //SOURCES ../lib/steps/createtopic/Creator.java
 //SOURCES ../lib/steps/createtopic/ReadyTopic.java
 //SOURCES ../lib/steps/createtopic/TopicLayout.java

@@ -10,11 +10,9 @@
 //SOURCES ../lib/checks/reported/LenientText.java
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
-//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/crashtest/app/AppDrain.java
 //SOURCES ../lib/crashtest/app/AppTimeouts.java

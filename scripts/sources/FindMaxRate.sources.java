@@ -1,9 +1,9 @@
 // Generated for scripts/FindMaxRate.java by './jbang format'. Do not edit.
 //SOURCES LoadTest.sources.java
 //SOURCES Cli.sources.java
-//SOURCES ../lib/clients/perf/LoadSeries.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/options/clients/LoadSeries.java
 //SOURCES ../lib/steps/perftest/ContentOptions.java
 //SOURCES ../lib/steps/perftest/Formats.java
 //SOURCES ../lib/steps/perftest/LoadOptions.java

@@ -32,6 +32,7 @@
 //SOURCES ../lib/cluster/health/RestartForecast.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/cluster/health/VoterAddresses.java
+//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
@@ -50,5 +51,7 @@
 //SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
+//SOURCES ../lib/core/observer/QuorumQuery.java
 //SOURCES ../lib/core/util/Phrases.java
+//SOURCES ../lib/options/cluster/NodesFolder.java
 //SOURCES ../lib/steps/findcontroller/ControllerResult.java

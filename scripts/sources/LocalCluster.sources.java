@@ -8,13 +8,13 @@
 //SOURCES ../lib/cluster/embedded/ClusterLinks.java
 //SOURCES ../lib/cluster/embedded/ClusterSecurity.java
 //SOURCES ../lib/cluster/embedded/ClusterShape.java
+//SOURCES ../lib/cluster/embedded/DataDirs.java
 //SOURCES ../lib/cluster/embedded/DataLock.java
 //SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
 //SOURCES ../lib/cluster/embedded/NodeSpec.java
-//SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/embedded/StoredClassPath.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/network/FirstRequest.java
@@ -29,7 +29,6 @@
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/Tap.java
 //SOURCES ../lib/core/cli/Jvm.java
-//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java

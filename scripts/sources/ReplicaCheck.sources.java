@@ -1,7 +1,6 @@
 // Generated for scripts/lib/checks/replicas/ReplicaCheck.java by './jbang format'. Do not edit.
 //SOURCES LocalCluster.sources.java
 //SOURCES Verdict.sources.java
-//SOURCES ../lib/checks/log/NodeConnection.java
 //SOURCES ../lib/checks/replicas/BatchChecksum.java
 //SOURCES ../lib/checks/replicas/CompactedComparison.java
 //SOURCES ../lib/checks/replicas/CompactedReplica.java
@@ -11,6 +10,7 @@
 //SOURCES ../lib/checks/replicas/FetchSource.java
 //SOURCES ../lib/checks/replicas/FetchedReplica.java
 //SOURCES ../lib/checks/replicas/ReplicaBatch.java
+//SOURCES ../lib/checks/replicas/ReplicaBroker.java
 //SOURCES ../lib/checks/replicas/ReplicaCheck.java
 //SOURCES ../lib/checks/replicas/ReplicaComparison.java
 //SOURCES ../lib/checks/replicas/ReplicaFinding.java
@@ -24,6 +24,5 @@
 //SOURCES ../lib/cluster/runtime/LabContainers.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
-//SOURCES ../lib/core/connection/NetworkClients.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/util/Checksum.java

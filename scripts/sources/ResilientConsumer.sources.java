@@ -4,9 +4,9 @@
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java
 //SOURCES ../lib/clients/group/GroupOffsets.java
-//SOURCES ../lib/clients/group/GroupOptions.java
 //SOURCES ../lib/clients/group/GroupProtocol.java
 //SOURCES ../lib/clients/group/GroupRun.java
+//SOURCES ../lib/clients/group/GroupSettings.java
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/MemberModes.java
 //SOURCES ../lib/clients/group/MemberProcess.java
@@ -29,3 +29,4 @@
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/MemberEvent.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/options/clients/GroupOptions.java

@@ -8,3 +8,4 @@
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/observer/QuorumQuery.java

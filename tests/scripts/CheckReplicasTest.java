@@ -11,6 +11,7 @@ import org.junit.jupiter.api.*;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaQuery;
 import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.Golden;
@@ -111,20 +112,22 @@ class CheckReplicasTest {
         script.common.configure(
                 script, TestCluster.quiet(), event -> {}, List.of("--json", "-b", Cli.Common.LAB_NODES));
         script.common.out = new PrintWriter(out);
-        ReplicaCheck check = new ReplicaCheck(script.common, List.of("deleted"), Path.of(TestCluster.DATA)) {
-            @Override
-            protected List<ReplicaQuery.Partition> partitions() throws Exception {
-                List<ReplicaQuery.Partition> found = super.partitions();
-                TestCluster.deleteTopics(List.of("deleted"));
-                TestCluster.await(
-                        "the deletion",
-                        () -> NodeSpec.IDS.stream()
-                                .noneMatch(id -> Files.exists(
-                                        Path.of(TestCluster.DATA, NodeSpec.name(id), "data", "deleted-0"))));
-                return found;
-            }
-        };
-        ReplicaVerdict verdict = check.run();
+        ReplicaCheck check =
+                new ReplicaCheck(script.common, script.common, List.of("deleted"), Path.of(TestCluster.DATA)) {
+                    @Override
+                    protected List<ReplicaQuery.Partition> partitions() throws Exception {
+                        List<ReplicaQuery.Partition> found = super.partitions();
+                        TestCluster.deleteTopics(List.of("deleted"));
+                        TestCluster.await(
+                                "the deletion",
+                                () -> NodeSpec.IDS.stream()
+                                        .noneMatch(id -> Files.exists(
+                                                Path.of(TestCluster.DATA, NodeSpec.name(id), "data", "deleted-0"))));
+                        return found;
+                    }
+                };
+        ReplicaVerdict verdict = check.compareAll();
+        ResultWriter.emit(verdict, script.common);
         assertEquals(List.of(), verdict.findings());
         Golden.compare("check-replicas", verdict.exitCode(), out.toString());
     }

@@ -436,7 +436,7 @@ public class ProbeTest {
                     ProbeCluster script = new ProbeCluster() {
                         @Override
                         Probe probe() {
-                            return new Probe(common, TOPIC, Duration.ofSeconds(4), false) {
+                            return new Probe(common, common, TOPIC, Duration.ofSeconds(4), false) {
                                 @Override
                                 protected Admin admin(Properties properties) {
                                     return hangingAtFirst(super.admin(properties), first);

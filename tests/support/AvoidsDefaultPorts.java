@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.NodePorts;
 
 /**
@@ -36,7 +36,7 @@ public @interface AvoidsDefaultPorts {
             TestRun.needs("cluster");
             ExtensionContext.Store store = context.getStore(ExtensionContext.Namespace.GLOBAL);
             if (store.get(Reservation.class) == null) {
-                NodePorts.keep(new ClusterOptions().make()).ifPresent(socket -> store.put(Reservation.class, socket));
+                NodePorts.keep(new ClusterSettings().make()).ifPresent(socket -> store.put(Reservation.class, socket));
             }
         }
     }

@@ -26,7 +26,7 @@ import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.ClassArchive;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.EmbeddedCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
@@ -144,7 +144,7 @@ public class TestCluster {
 
     public static EmbeddedCluster embedded(Path dataDir) {
         return new EmbeddedCluster(
-                dataDir, new ClusterOptions(), Connection.of("cluster", quiet(), event -> {}, List.of()));
+                dataDir, new ClusterSettings(), Connection.of("cluster", quiet(), event -> {}, List.of()));
     }
 
     private static void requirePorts() {

@@ -35,6 +35,7 @@ class ArchitectureTest {
             "faults",
             "clients",
             "checks",
+            "options",
             "analysis",
             "teaching",
             "experiments",
@@ -96,6 +97,51 @@ class ArchitectureTest {
                 "scripts\\.lib\\.(teaching|experiments\\.(lab|matrix|explore))|critical_data|\"(notebook|mystery)\\.";
 
         assertEquals(List.of(), find(LIB.resolve("experiments/engine"), labConcepts));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "faults", "clients", "checks"})
+    void theLowerAreasDoNotKnowTheCommandLine(String area) throws IOException {
+        assertEquals(List.of(), find(LIB.resolve(area), "\\bCommon\\b|@(Option|Parameters|Mixin|Spec|ArgGroup)\\b"));
+    }
+
+    /** Other code takes a connection or a reporter, with which it can't redirect the command to another cluster. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "faults", "clients", "checks"})
+    void onlyCodeThatStartsOrBreaksAClusterTakesASession(String area) throws IOException {
+        Set<String> allowed = Set.of("embedded", "runtime", "node", "power", "stored");
+        Pattern session = Pattern.compile("scripts\\.lib\\.core\\.cli\\.(Session|\\*)");
+
+        assertEquals(List.of(), find(LIB.resolve(area), session, (file, match) -> !allowed.contains(packageOf(file))));
+    }
+
+    @Test
+    void aCheckNeitherPrintsNorEmitsItsResult() throws IOException {
+        Pattern output = Pattern.compile("\\bReporter\\b|\\bemit(As)?\\(|\\.out\\(\\)|System\\.out");
+
+        assertEquals(
+                List.of(),
+                find(
+                        LIB.resolve("checks"),
+                        output,
+                        (file, match) -> !packageOf(file).equals("stored")));
+    }
+
+    /** The last word is also the name of a field, and one of the states that health reports. */
+    @Test
+    void onlyOnePackageKnowsTheWordsOfTheVerdicts() throws IOException {
+        Pattern word = Pattern.compile("(?<!(?:with|list|texts|getOrDefault)\\()\"(pass|fail|incomplete)\"");
+        BiPredicate<Path, MatchResult> isOutside =
+                (file, match) -> !packageOf(file).equals("verdict") && !file.endsWith("HealthEvent.java");
+
+        assertEquals(List.of(), find(SCRIPTS, word, isOutside));
+    }
+
+    @Test
+    void oneClassAsksForTheQuorum() throws IOException {
+        Pattern request = Pattern.compile("\\.describeMetadataQuorum\\(|new DescribeQuorumRequest\\b");
+
+        assertEquals(List.of(), find(LIB, request, (file, match) -> !file.endsWith("QuorumQuery.java")));
     }
 
     @Test
@@ -197,6 +243,10 @@ class ArchitectureTest {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(".java")).toList();
         }
+    }
+
+    private static String packageOf(Path file) {
+        return file.getParent().getFileName().toString();
     }
 
     private static String areaOf(Path file) {

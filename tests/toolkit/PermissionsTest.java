@@ -155,7 +155,7 @@ class PermissionsTest {
                     }
                 },
                 options);
-        assertFalse(new LeaderWatch(common, Set.of("orders"), false).watch(), "it was interrupted");
+        assertFalse(new LeaderWatch(common, common, Set.of("orders"), false).watch(), "it was interrupted");
         assertEquals(1, TestCluster.ofType(events, "controller").size(), events.toString());
         List<Map<String, Object>> leaders = TestCluster.ofType(events, "leader");
         assertEquals(2, leaders.size(), events.toString());

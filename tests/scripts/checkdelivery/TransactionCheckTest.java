@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CheckDelivery;
-import scripts.lib.checks.log.NodeConnection;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.NodeClient;
 import support.TestCluster;
 
 /** Tests the check of transactions on the current Kafka version, which no longer tears them without help. */
@@ -114,7 +114,7 @@ class TransactionCheckTest {
 
     private void witness(String transactionalId, Program program) throws Exception {
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
-        try (WitnessLedger ledger = new WitnessLedger(ledgerFile, common)) {
+        try (WitnessLedger ledger = new WitnessLedger(ledgerFile, common, common)) {
             WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
             Map<String, Object> settings = Map.of(
                     "bootstrap.servers",
@@ -156,10 +156,10 @@ class TransactionCheckTest {
                     .setProducerId(open.producerId())
                     .setProducerEpoch((short) open.producerEpoch())
                     .setCommitted(true);
-            try (NodeConnection connection = new NodeConnection(coordinator, common.client(), "late", TIMEOUT_MS)) {
+            try (NodeClient client = new NodeClient(common.clients(), coordinator)) {
                 assertEquals(
                         Errors.NONE,
-                        ((EndTxnResponse) connection.ask(new EndTxnRequest.Builder(commit, true))).error());
+                        ((EndTxnResponse) client.send(new EndTxnRequest.Builder(commit, true), TIMEOUT_MS)).error());
             }
 
             TestCluster.await(

@@ -105,7 +105,7 @@ class ClusterShapesTest {
     void noPartitionNoticesTheDeathOfADedicatedController() throws Exception {
         Cli.Common common =
                 Connection.of("watch-leaders", TestCluster.quiet(), events::add, List.of(cluster.withAddress()));
-        LeaderWatch leaders = new LeaderWatch(common, Set.of(TOPIC), false);
+        LeaderWatch leaders = new LeaderWatch(common, common, Set.of(TOPIC), false);
         Future<Boolean> watching = background.submit(leaders::watch);
         TestCluster.await(
                 "all leaders",

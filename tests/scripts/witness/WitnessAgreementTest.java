@@ -74,7 +74,7 @@ class WitnessAgreementTest {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
-        try (WitnessLedger ledger = new WitnessLedger(witnessLedger, common);
+        try (WitnessLedger ledger = new WitnessLedger(witnessLedger, common, common);
                 WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
             CompletableFuture<TestCluster.Run> kill = CompletableFuture.completedFuture(null);
             if (killsLeader) {

@@ -36,6 +36,7 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
@@ -204,7 +205,7 @@ class WitnessTest {
         Path ledgerFile = directory.resolve(topic);
 
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        WitnessLedger ledger = new WitnessLedger(ledgerFile, common);
+        WitnessLedger ledger = new WitnessLedger(ledgerFile, common, common);
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
@@ -236,9 +237,10 @@ class WitnessTest {
         ledger.close();
 
         TestCluster.healthy();
-        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(common, List.of(ledgerFile.toFile()), PowerLoss.HARMLESS)
+        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(
+                        ResultWriter.recordingIn(common), List.of(ledgerFile.toFile()), PowerLoss.HARMLESS)
                 .get(0);
-        Map<String, Object> fields = verdict.fields().asMap();
+        Map<String, Object> fields = ResultWriter.fields(verdict).asMap();
 
         assertEquals(150, verdict.acknowledged());
         // A pending fetch may have replicated the first of the 70 records.
@@ -278,7 +280,7 @@ class WitnessTest {
     @Test
     void disconnectsAClientThatUsesAnotherProtocol() throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        WitnessLedger ledger = new WitnessLedger(directory.resolve("rubbish"), common);
+        WitnessLedger ledger = new WitnessLedger(directory.resolve("rubbish"), common, common);
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);

@@ -32,6 +32,7 @@ import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
@@ -59,7 +60,7 @@ class WitnessedGroupsTest {
     private static ConsumerVerdict runThroughWitness(Workload workload) throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
         Path ledgerFile = Files.createTempFile(directory, "ledger", "");
-        WitnessLedger ledger = new WitnessLedger(ledgerFile, common);
+        WitnessLedger ledger = new WitnessLedger(ledgerFile, common, common);
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
 
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
@@ -68,7 +69,9 @@ class WitnessedGroupsTest {
         ledger.close();
 
         TestCluster.healthy();
-        return DeliveryCheck.checkClients(common, List.of(ledgerFile.toFile()), null, new TopicFilter()).stream()
+        return DeliveryCheck.checkClients(
+                        ResultWriter.recordingIn(common), List.of(ledgerFile.toFile()), null, TopicFilter.ALL)
+                .stream()
                 .filter(verdict -> verdict instanceof ConsumerVerdict)
                 .map(verdict -> (ConsumerVerdict) verdict)
                 .findFirst()

@@ -1,13 +1,15 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.DELIVERY;
-import static scripts.lib.analysis.report.Verdicts.Check.LOAD;
-import static scripts.lib.analysis.report.Verdicts.Check.REPLICAS;
-import static scripts.lib.analysis.report.Verdicts.Check.TOPIC;
-import static scripts.lib.analysis.report.Verdicts.Check.WORD;
-import static scripts.lib.analysis.report.Verdicts.count;
+import static scripts.lib.checks.verdict.Check.DELIVERY;
+import static scripts.lib.checks.verdict.Check.LOAD;
+import static scripts.lib.checks.verdict.Check.PROCESSING;
+import static scripts.lib.checks.verdict.Check.REPLICAS;
+import static scripts.lib.checks.verdict.Check.REPORTED;
+import static scripts.lib.checks.verdict.Check.TOPIC;
+import static scripts.lib.checks.verdict.CheckResult.sum;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,8 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.checks.reported.ReportedAnomaly;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.events.Event;
 
 /**
  * Describes the verdicts of a run in sentences. Each problem is reported once, so the side effects of data loss, such
@@ -29,23 +36,23 @@ final class CheckResults {
 
     final ScenarioResults scenarioResults;
 
-    private final RunModel run;
+    private final RunResult run;
     private final ReportTranslator translator;
-    private final List<Event> deliveryVerdicts;
-    private final List<Event> loadVerdicts;
-    private final Optional<Event> replicaVerdict;
+    private final List<CheckResult> deliveryVerdicts;
+    private final List<CheckResult> loadVerdicts;
+    private final Optional<CheckResult> replicaVerdict;
     private final ConsumerResults consumerResults;
     private final TransactionResults transactionResults;
 
-    CheckResults(RunModel run, ReportTranslator translator) {
+    CheckResults(RunResult run, ReportTranslator translator) {
         this.run = run;
         this.translator = translator;
-        deliveryVerdicts = run.verdicts.of(DELIVERY);
-        loadVerdicts = run.verdicts.of(LOAD);
-        replicaVerdict = run.verdicts.of(REPLICAS).stream().findFirst();
-        transactionResults = new TransactionResults(run.verdicts, translator);
+        deliveryVerdicts = run.of(DELIVERY);
+        loadVerdicts = run.of(LOAD);
+        replicaVerdict = run.of(REPLICAS).stream().findFirst();
+        transactionResults = new TransactionResults(run, translator);
         scenarioResults = new ScenarioResults(run, translator);
-        consumerResults = new ConsumerResults(run.verdicts, translator);
+        consumerResults = new ConsumerResults(run, translator);
     }
 
     boolean isDeliveryChecked() {
@@ -54,20 +61,15 @@ final class CheckResults {
 
     /** Returns the number of acknowledged records that the producers and the load test lost in total. */
     long lostRecords() {
-        return lostProducerRecords() + lostLoadRecords();
+        return lostIn(deliveryVerdicts) + lostIn(loadVerdicts);
     }
 
-    long lostProducerRecords() {
-        return count(deliveryVerdicts, "lost");
-    }
-
-    /** Load test records have no IDs, so a record also counts as lost if its offset was acknowledged again. */
-    private long lostLoadRecords() {
-        return count(loadVerdicts, "lost", "inconsistent");
+    private static long lostIn(List<CheckResult> verdicts) {
+        return verdicts.stream().mapToLong(Anomaly::lostIn).sum();
     }
 
     private long acknowledgedRecords() {
-        return count(deliveryVerdicts, "acknowledged") + count(loadVerdicts, "acknowledged");
+        return sum(deliveryVerdicts, Count.ACKNOWLEDGED) + sum(loadVerdicts, Count.ACKNOWLEDGED);
     }
 
     private boolean hasDataLoss() {
@@ -75,11 +77,11 @@ final class CheckResults {
     }
 
     String describeNoLoss() {
-        if (!run.unchecked.isEmpty()) {
+        if (!run.unchecked().isEmpty()) {
             return translator.translate("check.no-loss-unchecked");
         }
 
-        long deleted = count(deliveryVerdicts, "deleted");
+        long deleted = sum(deliveryVerdicts, Count.DELETED);
         return deleted > 0
                 ? translator.translate("check.no-loss-deleted", deleted, acknowledgedRecords())
                 : translator.translate("check.no-loss", acknowledgedRecords());
@@ -95,35 +97,37 @@ final class CheckResults {
         failures.addAll(transactionResults.failures());
         failures.addAll(consumerResults.failures(hasDataLoss()));
         failures.addAll(deliveryFailures());
-        for (Event verdict : run.verdicts.with("fail", WORD)) {
+        for (CheckResult verdict : run.with(Result.FAIL, REPORTED)) {
             failures.add(describeReportedRecordsFailure(verdict));
         }
-        for (String topic : topicsWithOutcome("fail")) {
+        for (String topic : topicsWithOutcome(Result.FAIL)) {
             failures.add(translator.translate("check.topic-failed", topic));
         }
-        if (hasReplicaOutcome("fail")) {
+        if (hasReplicaOutcome(Result.FAIL)) {
             failures.add(translator.translate("check.replicas-differ", identicalReplicas(), totalReplicas()));
+        }
+        if (failures.isEmpty() && run.hasFailedCheck()) {
+            // A later release may have stored an anomaly that this one doesn't know.
+            failures.add(translator.translate("check.failed"));
         }
         return failures;
     }
 
     /** Returns the causes of the failures, each with advice on how to prevent it. */
-    List<String> explainFailures(Optional<VerdictFile> verdictFile) {
-        List<String> sentences = explainDeliveryFailures(verdictFile);
+    List<String> explainFailures() {
+        List<String> sentences = explainDeliveryFailures();
         sentences.addAll(transactionResults.causes());
-        if (run.verdicts.with("fail", WORD).stream().anyMatch(CheckResults::provesEarlyCommit)) {
+        if (run.with(Result.FAIL, REPORTED).stream().anyMatch(CheckResults::provesEarlyCommit)) {
             sentences.add(translator.translate("check.commit-later"));
         }
         return sentences;
     }
 
     /** Each cause appears once, unless the producers wrote to several topics, whose settings may differ. */
-    private List<String> explainDeliveryFailures(Optional<VerdictFile> verdictFile) {
-        String producerAcks = RunSetting.producerAcks(run, verdictFile);
-        String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
+    private List<String> explainDeliveryFailures() {
         Map<String, List<Diagnosis>> causesByPrefix = new LinkedHashMap<>();
-        addCauses(causesByPrefix, DELIVERY, producerAcks, "lost");
-        addCauses(causesByPrefix, LOAD, loadAcks, "lost", "inconsistent");
+        addCauses(causesByPrefix, DELIVERY);
+        addCauses(causesByPrefix, LOAD);
 
         Messages messages = Messages.of(translator.language, Diagnosis.MESSAGES);
         RunAdvice advice = new RunAdvice(
@@ -141,38 +145,26 @@ final class CheckResults {
         return sentences;
     }
 
-    /** Verdicts from earlier releases contain no diagnosis, so it is derived from the acks setting and power cuts. */
-    private void addCauses(
-            Map<String, List<Diagnosis>> causesByPrefix, Verdicts.Check check, String acks, String... lostFields) {
-        boolean isDiagnosed = run.verdicts.of(check).stream().anyMatch(verdict -> verdict.has("reasons"));
-        List<Event> worstFirst = run.verdicts.with("fail", check).stream()
-                .sorted(Comparator.comparingLong(verdict -> -count(List.of(verdict), lostFields)))
+    private void addCauses(Map<String, List<Diagnosis>> causesByPrefix, Check check) {
+        List<CheckResult> worstFirst = run.with(Result.FAIL, check).stream()
+                .sorted(Comparator.comparingLong(Anomaly::lostIn).reversed())
                 .toList();
-        for (Event verdict : worstFirst) {
-            String prefix = deliveryVerdicts.size() > 1 && verdict.has("topic") ? verdict.text("topic") + ": " : "";
+        for (CheckResult verdict : worstFirst) {
+            String topic = verdict.subject().topic();
+            String prefix = deliveryVerdicts.size() > 1 && !topic.isEmpty() ? topic + ": " : "";
             List<Diagnosis> causes = causesByPrefix.computeIfAbsent(prefix, key -> new ArrayList<>());
-            verdict.objects("reasons").stream()
-                    .flatMap(fields -> Diagnosis.parse(fields).stream())
-                    .filter(cause -> cause.explainsLoss() || !permits(verdict, Anomaly.DUPLICATE))
+            Diagnosis.of(verdict).stream()
+                    .filter(cause -> cause.explainsLoss() || verdict.failed().contains(Anomaly.DUPLICATE))
                     .forEach(causes::add);
-            if (!isDiagnosed) {
-                causes.addAll(Diagnosis.diagnoseLoss(count(List.of(verdict), lostFields), acks, run.powerCuts.worst()));
-            }
         }
     }
 
-    /** A failed verdict from an earlier release doesn't list what it permits, so all of its anomalies count. */
-    private static boolean permits(Event verdict, Anomaly anomaly) {
-        return !verdict.text("verdict").equals("fail")
-                || verdict.list("permitted").contains(anomaly.field());
-    }
-
     private List<String> deliveryFailures() {
-        List<Event> failedVerdicts = run.verdicts.with("fail", DELIVERY);
+        List<CheckResult> failedVerdicts = run.with(Result.FAIL, DELIVERY);
         List<String> failures = new ArrayList<>();
         for (Anomaly anomaly : Anomaly.values()) {
             long count = failedVerdicts.stream()
-                    .filter(verdict -> !permits(verdict, anomaly))
+                    .filter(verdict -> verdict.failed().contains(anomaly))
                     .mapToLong(verdict -> countUnlessCausedByLoss(verdict, anomaly))
                     .sum();
             if (count > 0) {
@@ -181,7 +173,7 @@ final class CheckResults {
         }
 
         boolean hasFailed =
-                !failedVerdicts.isEmpty() || !run.verdicts.with("fail", LOAD).isEmpty();
+                !failedVerdicts.isEmpty() || !run.with(Result.FAIL, LOAD).isEmpty();
         if (hasFailed && failures.isEmpty() && !hasDataLoss()) {
             failures.add(translator.translate("check.delivery-failed"));
         }
@@ -201,17 +193,18 @@ final class CheckResults {
     }
 
     /** Returns the anomaly's count, or 0 for inconsistent offsets if the lost records can account for all of them. */
-    private static long countUnlessCausedByLoss(Event verdict, Anomaly anomaly) {
-        long count = count(List.of(verdict), anomaly.field());
-        boolean isCausedByLoss = anomaly == Anomaly.INCONSISTENT && count <= count(List.of(verdict), "lost");
+    private static long countUnlessCausedByLoss(CheckResult verdict, Anomaly anomaly) {
+        long count = verdict.count(anomaly);
+        boolean isCausedByLoss = anomaly == Anomaly.INCONSISTENT && count <= verdict.count(Anomaly.LOST);
         return isCausedByLoss ? 0 : count;
     }
 
     /** Describes a mismatch between the log and the records that the user's program reported. */
-    private String describeReportedRecordsFailure(Event verdict) {
-        long unprocessed = verdict.whole("committedNotProcessed", 0);
-        long repeated = verdict.whole("saidProcessedTwice", 0);
-        if (unprocessed > 0 && !Boolean.TRUE.equals(verdict.value("onlyDuplicates"))) {
+    private String describeReportedRecordsFailure(CheckResult verdict) {
+        long unprocessed = verdict.count(ReportedAnomaly.NOT_PROCESSED);
+        long repeated = verdict.count(ReportedAnomaly.PROCESSED_TWICE);
+        boolean hasOnlyRepeatsFailed = !Collections.disjoint(verdict.failed(), ReportedAnomaly.REPEATED);
+        if (unprocessed > 0 && !hasOnlyRepeatsFailed) {
             String repeats =
                     provesEarlyCommit(verdict) ? "" : " " + translator.translate("check.processed-again", repeated);
             return translator.translate("check.reported-unprocessed", unprocessed) + repeats;
@@ -219,25 +212,23 @@ final class CheckResults {
         if (repeated > 0) {
             return translator.translate("check.processed-twice", repeated);
         }
-        if (verdict.whole("saidNotStored", 0) == 0 && verdict.whole("storedMoreOften", 0) > 0) {
-            return translator.translate("check.stored-twice", verdict.whole("storedMoreOften"));
+
+        long missing = verdict.count(ReportedAnomaly.NOT_STORED);
+        if (missing == 0 && verdict.count(ReportedAnomaly.MORE_OFTEN) > 0) {
+            return translator.translate("check.stored-twice", verdict.count(ReportedAnomaly.MORE_OFTEN));
         }
-        return translator.translate("check.reported-missing", verdict.whole("saidNotStored", 0));
+        return translator.translate("check.reported-missing", missing);
     }
 
-    /** A verdict from an earlier release doesn't say whether it failed only because of the repeats. */
-    private static boolean provesEarlyCommit(Event failed) {
-        boolean mayBeOnlyRepeats = failed.value("onlyDuplicates") instanceof Boolean known
-                ? known
-                : !failed.list("incomplete").isEmpty() && failed.whole("saidProcessedTwice", 0) > 0;
-        return failed.whole("committedNotProcessed", 0) > 0 && !mayBeOnlyRepeats;
+    private static boolean provesEarlyCommit(CheckResult verdict) {
+        return verdict.failed().contains(ReportedAnomaly.NOT_PROCESSED);
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
     List<String> caveats(RunProgress progress) {
         boolean isRunning = progress == RunProgress.RUNNING;
         List<String> caveats = new ArrayList<>();
-        if (run.lacksDeliveryCheck()) {
+        if (run.missing().contains(DELIVERY)) {
             caveats.add(
                     isRunning
                             ? translator.translate("pending.delivery")
@@ -247,7 +238,7 @@ final class CheckResults {
             caveats.addAll(deliveryCaveats());
         }
 
-        if (run.lacksProcessingCheck()) {
+        if (run.missing().contains(PROCESSING)) {
             caveats.add(
                     isRunning
                             ? translator.translate("pending.processing")
@@ -256,16 +247,20 @@ final class CheckResults {
         caveats.addAll(consumerResults.caveats());
         caveats.addAll(transactionResults.caveats());
 
-        for (String topic : topicsWithOutcome("incomplete")) {
+        for (String topic : topicsWithOutcome(Result.INCOMPLETE)) {
             caveats.add(translator.translate("check.topic-incomplete", topic));
         }
-        if (hasReplicaOutcome("incomplete")) {
+        if (hasReplicaOutcome(Result.INCOMPLETE)) {
             caveats.add(describeIncompleteReplicaCheck());
         }
-        List<Event> partlyCompared = run.verdicts.of(WORD).stream()
-                .filter(CheckResults::isInconclusive)
-                .toList();
-        caveats.addAll(Verdicts.caveat(translator.translate("check.reported-incomplete"), partlyCompared));
+        List<CheckResult> partlyCompared =
+                run.of(REPORTED).stream().filter(CheckResults::isInconclusive).toList();
+        caveats.addAll(Caveats.describe(translator.translate("check.reported-incomplete"), partlyCompared));
+
+        // The sentences must never be better than the result, even for a check that has none of its own.
+        if (caveats.isEmpty() && !run.with(Result.INCOMPLETE, Check.values()).isEmpty()) {
+            caveats.add(translator.translate("check.inconclusive"));
+        }
         return caveats;
     }
 
@@ -283,7 +278,7 @@ final class CheckResults {
             return List.of(translator.translate("check.no-acks"));
         }
 
-        List<Event> inconclusive = Stream.concat(deliveryVerdicts.stream(), loadVerdicts.stream())
+        List<CheckResult> inconclusive = Stream.concat(deliveryVerdicts.stream(), loadVerdicts.stream())
                 .filter(CheckResults::isInconclusive)
                 .toList();
         if (inconclusive.isEmpty()) {
@@ -292,40 +287,38 @@ final class CheckResults {
 
         long unchecked = uncheckedRecords(inconclusive);
         if (unchecked > 0) {
-            return Verdicts.caveat(
+            return Caveats.describe(
                     translator.translate("check.unchecked-count", unchecked, acknowledgedRecords()), inconclusive);
         }
-        return count(inconclusive, "acknowledged") > 0
-                ? Verdicts.caveat(translator.translate("check.unchecked"), inconclusive)
+        return sum(inconclusive, Count.ACKNOWLEDGED) > 0
+                ? Caveats.describe(translator.translate("check.unchecked"), inconclusive)
                 : List.of(translator.translate("check.clients-without-acks", describeTopics(inconclusive)));
     }
 
-    private static boolean isInconclusive(Event verdict) {
-        return uncheckedRecords(List.of(verdict)) > 0
-                || !verdict.list("incomplete").isEmpty()
-                || verdict.text("verdict").equals("incomplete");
+    private static boolean isInconclusive(CheckResult verdict) {
+        return uncheckedRecords(List.of(verdict)) > 0 || verdict.hasDoubt();
     }
 
-    private static long uncheckedRecords(List<Event> verdicts) {
-        return count(verdicts, "unseen", "expired", "aborted", "gaps");
+    private static long uncheckedRecords(List<CheckResult> verdicts) {
+        return sum(verdicts, Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.ABORTED) + sum(verdicts, Count.GAPS);
     }
 
     /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
     List<StatusLine> statusLines() {
         List<StatusLine> lines = new ArrayList<>(scenarioResults.statusLines());
         transactionResults.describePass().ifPresent(text -> lines.add(new StatusLine(Severity.PASS, text)));
-        lines.addAll(recordCountLines("", deliveryVerdicts, "lost"));
+        lines.addAll(recordCountLines("", deliveryVerdicts));
         String loadPrefix = translator.translate("web.load.title") + ": ";
-        lines.addAll(recordCountLines(loadPrefix, loadVerdicts, "lost", "inconsistent"));
+        lines.addAll(recordCountLines(loadPrefix, loadVerdicts));
         for (String sentence : passedChecks()) {
             lines.add(new StatusLine(Severity.PASS, sentence));
         }
 
-        // Only a verdict on the user's own program has the field "rejected".
-        List<Event> witnessed = deliveryVerdicts.stream()
-                .filter(verdict -> verdict.has("rejected"))
+        // Only a verdict on the user's own program counts the rejected writes.
+        List<CheckResult> witnessed = deliveryVerdicts.stream()
+                .filter(verdict -> verdict.counts().containsKey(Count.REJECTED))
                 .toList();
-        long sentInVain = count(witnessed, "failed", "indeterminateAbsent");
+        long sentInVain = sum(witnessed, Count.FAILED, Count.INDETERMINATE_ABSENT);
         if (sentInVain > 0) {
             lines.add(new StatusLine(Severity.NONE, translator.translate("check.in-vain", sentInVain)));
         }
@@ -333,20 +326,20 @@ final class CheckResults {
     }
 
     /** Returns one line for each severity, so that a line about a problem names only the affected topics. */
-    private List<StatusLine> recordCountLines(String prefix, List<Event> verdicts, String... lostFields) {
-        Map<Severity, List<Event>> bySeverity = new TreeMap<>();
-        for (Event verdict : verdicts) {
-            StatusLine own = recordCountLine(prefix, List.of(verdict), lostFields);
+    private List<StatusLine> recordCountLines(String prefix, List<CheckResult> verdicts) {
+        Map<Severity, List<CheckResult>> bySeverity = new TreeMap<>();
+        for (CheckResult verdict : verdicts) {
+            StatusLine own = recordCountLine(prefix, List.of(verdict));
             bySeverity.computeIfAbsent(own.severity(), key -> new ArrayList<>()).add(verdict);
         }
         return bySeverity.values().stream()
-                .map(alike -> recordCountLine(prefix, alike, lostFields))
+                .map(alike -> recordCountLine(prefix, alike))
                 .toList();
     }
 
-    private StatusLine recordCountLine(String prefix, List<Event> verdicts, String... lostFields) {
-        long lost = count(verdicts, lostFields);
-        long acknowledged = count(verdicts, "acknowledged");
+    private StatusLine recordCountLine(String prefix, List<CheckResult> verdicts) {
+        long lost = lostIn(verdicts);
+        long acknowledged = sum(verdicts, Count.ACKNOWLEDGED);
         String topics = describeTopics(verdicts);
         if (lost > 0) {
             String text = translator.translate("check.lost-in", lost, acknowledged, topics);
@@ -355,7 +348,7 @@ final class CheckResults {
 
         long unchecked = uncheckedRecords(verdicts);
         Severity severity = unchecked > 0 || acknowledged == 0 ? Severity.INCOMPLETE : Severity.PASS;
-        long deleted = count(verdicts, "deleted");
+        long deleted = sum(verdicts, Count.DELETED);
         String text = translator.translate("check.found-in", acknowledged - unchecked - deleted, acknowledged, topics);
         String suffix = deleted > 0 ? " " + translator.translate("check.deleted", deleted) : "";
         return new StatusLine(severity, prefix + text + suffix);
@@ -365,36 +358,36 @@ final class CheckResults {
         List<String> sentences = new ArrayList<>(consumerResults.passedChecks());
 
         long permittedDuplicates = deliveryVerdicts.stream()
-                .filter(verdict -> permits(verdict, Anomaly.DUPLICATE))
-                .mapToLong(verdict -> count(List.of(verdict), Anomaly.DUPLICATE.field()))
+                .filter(verdict -> !verdict.failed().contains(Anomaly.DUPLICATE))
+                .mapToLong(verdict -> verdict.count(Anomaly.DUPLICATE))
                 .sum();
         if (permittedDuplicates > 0) {
             sentences.add(translator.translate("check.permitted-duplicates", permittedDuplicates));
         }
 
-        for (String topic : topicsWithOutcome("pass")) {
+        for (String topic : topicsWithOutcome(Result.PASS)) {
             sentences.add(translator.translate("check.topic-passed", topic));
         }
-        if (!run.verdicts.with("pass", WORD).isEmpty()) {
+        if (!run.with(Result.PASS, REPORTED).isEmpty()) {
             sentences.add(translator.translate("check.reported-match"));
         }
-        long processedTwice = count(run.verdicts.with("pass", WORD), "saidProcessedTwice");
+        long processedTwice = sum(run.with(Result.PASS, REPORTED), ReportedAnomaly.PROCESSED_TWICE);
         if (processedTwice > 0) {
             sentences.add(translator.translate("check.processed-again", processedTwice));
         }
-        if (count(deliveryVerdicts, "equal") > 0) {
-            sentences.add(translator.translate("check.written-again", count(deliveryVerdicts, "equal")));
+        if (sum(deliveryVerdicts, Count.EQUAL) > 0) {
+            sentences.add(translator.translate("check.written-again", sum(deliveryVerdicts, Count.EQUAL)));
         }
-        if (hasReplicaOutcome("pass")) {
+        if (hasReplicaOutcome(Result.PASS)) {
             sentences.add(translator.translate("check.replicas-match", totalReplicas()));
         }
         return sentences;
     }
 
-    private String describeTopics(List<Event> verdicts) {
+    private String describeTopics(List<CheckResult> verdicts) {
         List<String> topics = verdicts.stream()
-                .filter(verdict -> verdict.has("topic"))
-                .map(verdict -> verdict.text("topic"))
+                .map(verdict -> verdict.subject().topic())
+                .filter(topic -> !topic.isEmpty())
                 .distinct()
                 .sorted()
                 .toList();
@@ -407,22 +400,21 @@ final class CheckResults {
     }
 
     /** Returns the topics for which {@code check-topic} reported the given outcome. */
-    private List<String> topicsWithOutcome(String outcome) {
-        return run.verdicts.with(outcome, TOPIC).stream()
-                .map(verdict -> verdict.text("topic", ""))
+    private List<String> topicsWithOutcome(Result outcome) {
+        return run.with(outcome, TOPIC).stream()
+                .map(verdict -> verdict.subject().topic())
                 .toList();
     }
 
-    private boolean hasReplicaOutcome(String outcome) {
-        return replicaVerdict.isPresent()
-                && replicaVerdict.get().text("verdict").equals(outcome);
+    private boolean hasReplicaOutcome(Result outcome) {
+        return replicaVerdict.isPresent() && replicaVerdict.get().result() == outcome;
     }
 
     private long totalReplicas() {
-        return replicaVerdict.orElseThrow().whole("replicas");
+        return replicaVerdict.orElseThrow().count(Count.REPLICAS);
     }
 
     private long identicalReplicas() {
-        return replicaVerdict.orElseThrow().whole("same");
+        return replicaVerdict.orElseThrow().count(Count.SAME);
     }
 }

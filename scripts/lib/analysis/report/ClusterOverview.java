@@ -112,11 +112,11 @@ public record ClusterOverview(
         if (!seen.alive()
                 || seen.allAffected().stream()
                         .anyMatch(partition -> partition.state().blocksWrites())) {
-            return "fail";
+            return Severity.FAIL.toString();
         }
         boolean isHealthy =
                 findings.headline().stream().allMatch(finding -> finding.sentence() == Finding.Sentence.REASSIGNED);
-        return isHealthy ? "pass" : "incomplete";
+        return (isHealthy ? Severity.PASS : Severity.INCOMPLETE).toString();
     }
 
     /** Leaves out the partitions whose leader is missing or down, because a request for them would only time out. */

@@ -1,20 +1,21 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.CONSUMERS;
-import static scripts.lib.analysis.report.Verdicts.Check.PROCESSING;
+import static scripts.lib.checks.verdict.Check.CONSUMERS;
+import static scripts.lib.checks.verdict.Check.PROCESSING;
+import static scripts.lib.checks.verdict.CheckResult.sum;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.processing.ProcessingAnomaly;
+import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Findings;
-import scripts.lib.clients.group.ProcessingMode;
-import scripts.lib.core.events.Event;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.RunResult;
 
 /**
  * Describes the verdicts on consumer groups in sentences. Verdicts from the witness proxy are worded differently from
@@ -28,11 +29,11 @@ final class ConsumerResults {
             ProcessingAnomaly.OUT_OF_ORDER,
             ProcessingAnomaly.LOST_SINCE);
 
-    private final Verdicts verdicts;
+    private final RunResult run;
     private final ReportTranslator translator;
 
-    ConsumerResults(Verdicts verdicts, ReportTranslator translator) {
-        this.verdicts = verdicts;
+    ConsumerResults(RunResult run, ReportTranslator translator) {
+        this.run = run;
         this.translator = translator;
     }
 
@@ -43,47 +44,30 @@ final class ConsumerResults {
      */
     List<String> failures(boolean hasDataLoss) {
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
-                .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
+                .map(check -> describeAnomalies(run.with(Result.FAIL, check), hasDataLoss))
                 .filter(anomalies -> !anomalies.isEmpty())
                 .map(anomalies -> translator.translate("consumers.anomalies", translator.list(anomalies)))
                 .distinct()
                 .toList();
-        boolean hasFailed = !verdicts.with("fail", PROCESSING, CONSUMERS).isEmpty();
+        boolean hasFailed = !run.with(Result.FAIL, PROCESSING, CONSUMERS).isEmpty();
         if (hasFailed && failures.isEmpty() && !hasDataLoss) {
             return List.of(translator.translate("consumers.failed"));
         }
         return failures;
     }
 
-    private List<String> describeAnomalies(List<Event> failedVerdicts, boolean hasDataLoss) {
+    private List<String> describeAnomalies(List<CheckResult> failedVerdicts, boolean hasDataLoss) {
         Map<Findings.Kind, Long> counts = new LinkedHashMap<>();
-        for (Event verdict : failedVerdicts) {
-            failingAnomalies(verdict)
-                    .filter(kind -> verdict.whole(kind.field(), 0) > 0)
+        for (CheckResult verdict : failedVerdicts) {
+            Stream.<Findings.Kind>concat(Stream.of(ProcessingAnomaly.values()), Stream.of(ConsumerAnomaly.values()))
+                    .filter(verdict.failed()::contains)
                     .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind))
-                    .forEach(kind -> counts.merge(kind, verdict.whole(kind.field()), Long::sum));
+                    .forEach(kind -> counts.merge(kind, verdict.count(kind), Long::sum));
         }
 
         return counts.entrySet().stream()
                 .map(entry -> describeAnomaly(entry.getKey(), entry.getValue()))
                 .toList();
-    }
-
-    /**
-     * Returns the anomalies that would fail the verdict. They are fixed for the witness proxy's check, whereas in a
-     * processing check they depend on the guarantees of the group's processing mode.
-     */
-    private static Stream<? extends Findings.Kind> failingAnomalies(Event verdict) {
-        boolean isFromWitness = !verdict.has("processed");
-        if (isFromWitness) {
-            return Stream.of(ConsumerAnomaly.values()).filter(anomaly -> anomaly.fails);
-        }
-
-        Optional<ProcessingMode> mode = Stream.of(ProcessingMode.values())
-                .filter(candidate -> candidate.toString().equals(verdict.value("mode")))
-                .findFirst();
-        return Stream.of(ProcessingAnomaly.values())
-                .filter(anomaly -> mode.map(anomaly::fails).orElse(true));
     }
 
     /** Converts an anomaly into a phrase that can follow "The consumers". */
@@ -119,40 +103,40 @@ final class ConsumerResults {
 
     /** Returns sentences about the inconclusive checks. */
     List<String> caveats() {
-        List<Event> inconclusive = verdicts.with("incomplete", PROCESSING, CONSUMERS);
-        return Verdicts.caveat(translator.translate("consumers.incomplete"), inconclusive);
+        List<CheckResult> inconclusive = run.with(Result.INCOMPLETE, PROCESSING, CONSUMERS);
+        return Caveats.describe(translator.translate("consumers.incomplete"), inconclusive);
     }
 
     /** Returns a sentence for each type of check, but only if all groups passed all checks. */
     List<String> passedChecks() {
-        List<Event> all = verdicts.of(PROCESSING, CONSUMERS);
-        List<Event> passed = verdicts.with("pass", PROCESSING, CONSUMERS);
+        List<CheckResult> all = run.of(PROCESSING, CONSUMERS);
+        List<CheckResult> passed = run.with(Result.PASS, PROCESSING, CONSUMERS);
         if (passed.size() < all.size()) {
             return List.of();
         }
 
         List<String> sentences = new ArrayList<>();
-        if (!verdicts.of(PROCESSING).isEmpty()) {
-            sentences.add(describeProcessing(verdicts.of(PROCESSING)));
+        if (!run.of(PROCESSING).isEmpty()) {
+            sentences.add(describeProcessing(run.of(PROCESSING)));
         }
-        if (!verdicts.of(CONSUMERS).isEmpty()) {
-            sentences.add(describeDelivery(verdicts.of(CONSUMERS)));
+        if (!run.of(CONSUMERS).isEmpty()) {
+            sentences.add(describeDelivery(run.of(CONSUMERS)));
         }
         return sentences;
     }
 
-    private String describeProcessing(List<Event> processingVerdicts) {
+    private String describeProcessing(List<CheckResult> processingVerdicts) {
         List<String> modesWithAnomalies = processingVerdicts.stream()
-                .filter(verdict -> Verdicts.count(List.of(verdict), "skipped", "processedTwice") > 0)
-                .map(verdict -> verdict.text("mode", ""))
+                .filter(verdict -> sum(List.of(verdict), ProcessingAnomaly.SKIPPED, ProcessingAnomaly.TWICE) > 0)
+                .map(verdict -> verdict.subject().mode())
                 .distinct()
                 .toList();
         if (modesWithAnomalies.isEmpty()) {
             return translator.translate("consumers.passed");
         }
 
-        long skipped = Verdicts.count(processingVerdicts, "skipped");
-        long processedTwice = Verdicts.count(processingVerdicts, "processedTwice");
+        long skipped = sum(processingVerdicts, ProcessingAnomaly.SKIPPED);
+        long processedTwice = sum(processingVerdicts, ProcessingAnomaly.TWICE);
         return translator.translate(
                 "consumers.permitted",
                 skipped == 0 ? translator.translate("consumers.no") : skipped,
@@ -162,8 +146,8 @@ final class ConsumerResults {
                 skipped);
     }
 
-    private String describeDelivery(List<Event> witnessVerdicts) {
-        long redelivered = Verdicts.count(witnessVerdicts, ConsumerAnomaly.TWICE.field());
+    private String describeDelivery(List<CheckResult> witnessVerdicts) {
+        long redelivered = sum(witnessVerdicts, ConsumerAnomaly.TWICE);
         String firstClause = redelivered == 0
                 ? translator.translate("consumers.no-redelivery")
                 : translator.translate("consumers.redelivered", redelivered);

@@ -2,11 +2,11 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.RunResult;
 
 /**
  * The main result of a run in one sentence, with the details that appear below it. The terminal and the HTML report
@@ -18,35 +18,37 @@ import java.util.stream.Stream;
 public record Headline(Severity severity, String sentence, List<String> explanation, List<StatusLine> statusLines) {
     /** Derives the headline from the run's checks, or from the reason why they didn't run. */
     static Headline of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
+        RunResult result = run.result(verdictFile);
         if (!run.isChecked()) {
             Headline unchecked = verdictFile.isPresent()
                     ? fromVerdictFile(run, verdictFile.get(), translator)
                     : withoutVerdict(run, translator);
-            return unchecked.withDetails(List.of(), new ScenarioResults(run, translator).statusLines());
+            return unchecked.withDetails(List.of(), new ScenarioResults(result, translator).statusLines());
         }
 
-        Headline checked = fromChecks(new CheckResults(run, translator), verdictFile, translator);
+        Headline checked = fromChecks(new CheckResults(result, translator), verdictFile.isPresent(), translator);
         if (verdictFile.isPresent() && takesPrecedence(verdictFile.get(), checked)) {
             return fromVerdictFile(run, verdictFile.get(), translator).withDetails(List.of(), checked.allFindings());
         }
 
         // Only the verdict file shows that the scenario has run as planned.
-        return verdictFile.isPresent() ? checked.orAvoidedFailure(run, translator) : checked;
+        return verdictFile.isPresent() ? checked.orAvoidedFailure(result, translator) : checked;
     }
 
-    /** Derives the headline for a lab that hasn't written its verdict file yet. */
-    static Headline ofCompleted(RunModel run, ReportTranslator translator) {
-        if (!run.isChecked() && !run.expectations.containsValue(false)) {
-            return of(run, Optional.empty(), translator);
+    /** Derives the headline of a lab that has ended, from the checks that it has in memory. */
+    public static Headline of(RunResult run, String language) {
+        ReportTranslator translator = ReportTranslator.of(language);
+        if (run.checks().isEmpty() && !run.hasFailed()) {
+            List<StatusLine> expectations = new ScenarioResults(run, translator).statusLines();
+            return new Headline(Severity.NONE, translator.translate("headline.no-verdict"), List.of(), expectations);
         }
-        return fromChecks(new CheckResults(run, translator), Optional.empty(), translator)
-                .orAvoidedFailure(run, translator);
+        return fromChecks(new CheckResults(run, translator), false, translator).orAvoidedFailure(run, translator);
     }
 
-    private Headline orAvoidedFailure(RunModel run, ReportTranslator translator) {
+    private Headline orAvoidedFailure(RunResult run, ReportTranslator translator) {
         return new ScenarioResults(run, translator)
                 .describeAvoidedFailure()
-                .filter(avoided -> severity == Severity.PASS && run.unchecked.isEmpty())
+                .filter(avoided -> severity == Severity.PASS && run.unchecked().isEmpty())
                 .map(avoided -> new Headline(severity, avoided, explanation, statusLines))
                 .orElse(this);
     }
@@ -67,7 +69,7 @@ public record Headline(Severity severity, String sentence, List<String> explanat
     static Headline pending(RunModel run, ReportTranslator translator) {
         List<StatusLine> lines = new ArrayList<>();
         if (run.isChecked()) {
-            CheckResults results = new CheckResults(run, translator);
+            CheckResults results = new CheckResults(run.result(Optional.empty()), translator);
             lines.addAll(toStatusLines(Severity.FAIL, results.failures()));
             lines.addAll(results.statusLines());
             lines.addAll(toStatusLines(Severity.INCOMPLETE, results.caveats(RunProgress.RUNNING)));
@@ -84,12 +86,11 @@ public record Headline(Severity severity, String sentence, List<String> explanat
 
     /** A failed check remains the headline even if the run was aborted. */
     private static boolean takesPrecedence(VerdictFile verdictFile, Headline checked) {
-        boolean isWorse = severityOf(verdictFile).compareTo(checked.severity) < 0;
+        boolean isWorse = verdictFile.verdict().compareTo(checked.severity.result()) > 0;
         return isWorse || (verdictFile.isAborted() && checked.severity != Severity.FAIL);
     }
 
-    private static Headline fromChecks(
-            CheckResults results, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
+    private static Headline fromChecks(CheckResults results, boolean hasVerdictFile, ReportTranslator translator) {
         List<String> failures = results.failures();
         List<String> caveats = results.caveats(RunProgress.ENDED);
 
@@ -97,12 +98,12 @@ public record Headline(Severity severity, String sentence, List<String> explanat
             List<StatusLine> lines = new ArrayList<>(toStatusLines(Severity.FAIL, allButFirst(failures)));
             lines.addAll(toStatusLines(Severity.INCOMPLETE, caveats));
             lines.addAll(results.statusLines());
-            return new Headline(Severity.FAIL, failures.get(0), results.explainFailures(verdictFile), lines);
+            return new Headline(Severity.FAIL, failures.get(0), results.explainFailures(), lines);
         }
 
         // The verdict file explains an unmet expectation better, and takes precedence later.
         Optional<String> unmet = results.scenarioResults.describeUnmetExpectation();
-        if (unmet.isPresent() && verdictFile.isEmpty()) {
+        if (unmet.isPresent() && !hasVerdictFile) {
             return new Headline(Severity.FAIL, unmet.get() + ".", caveats, results.statusLines());
         }
 
@@ -121,7 +122,7 @@ public record Headline(Severity severity, String sentence, List<String> explanat
     }
 
     private static Headline fromVerdictFile(RunModel run, VerdictFile verdictFile, ReportTranslator translator) {
-        Severity severity = severityOf(verdictFile);
+        Severity severity = Severity.of(verdictFile.verdict());
         String message = verdictFile.message();
         OptionalInt unfinishedStep = firstUnfinishedStep(run);
         if (unfinishedStep.isEmpty()) {
@@ -177,10 +178,6 @@ public record Headline(Severity severity, String sentence, List<String> explanat
     private static String describeStep(RunModel run, int stepIndex, ReportTranslator translator) {
         String name = run.steps.get(stepIndex).name();
         return translator.translate("headline.step", stepIndex + 1, name);
-    }
-
-    private static Severity severityOf(VerdictFile verdictFile) {
-        return Severity.valueOf(verdictFile.verdict().toUpperCase(Locale.ROOT));
     }
 
     private static List<StatusLine> toStatusLines(Severity severity, List<String> sentences) {

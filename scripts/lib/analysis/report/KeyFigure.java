@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A formatted number that is used to compare runs, such as the count of lost records or the longest stall.
@@ -19,7 +20,7 @@ record KeyFigure(String value, String heading) {
         List<KeyFigure> figures = new ArrayList<>();
         long acknowledged = run.acks.count();
 
-        CheckResults results = new CheckResults(run, translator);
+        CheckResults results = new CheckResults(run.result(Optional.empty()), translator);
         if (results.isDeliveryChecked()) {
             long lost = results.lostRecords();
             figures.add(new KeyFigure(translator.number(lost), translator.translate("figure.lost", MANY)));

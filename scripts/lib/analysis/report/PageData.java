@@ -1,7 +1,5 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.*;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +9,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
-import scripts.lib.core.events.Event;
+import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.faults.model.Fault.Effect;
 import scripts.lib.faults.timeline.InjectedFault;
 
@@ -93,7 +95,7 @@ public final class PageData {
 
         Map<String, Object> pending = new LinkedHashMap<>();
         pending.put("faults", provisionalFaults);
-        pending.put("failures", new CheckResults(run, words).failures());
+        pending.put("failures", new CheckResults(run.result(Optional.empty()), words).failures());
         WriteEvidence.of(run).ifPresent(writes -> pending.put("writes", writes.toReportJson(run::seconds)));
         return pending;
     }
@@ -130,15 +132,20 @@ public final class PageData {
     }
 
     private void verdicts() {
-        List<Event> groups = run.verdicts.of(PROCESSING, CONSUMERS);
-        page.put("verdict", run.verdicts.sum(DELIVERY));
-        page.put("load", run.verdicts.sum(LOAD));
-        long lost = new CheckResults(run, words).lostProducerRecords();
+        RunResult result = run.result(Optional.empty());
+        List<CheckResult> groups = result.of(Check.PROCESSING, Check.CONSUMERS);
+        page.put("verdict", totals(result.of(Check.DELIVERY)));
+        page.put("load", totals(result.of(Check.LOAD)));
+        long lost = CheckResult.sum(result.of(Check.DELIVERY), Anomaly.LOST);
         page.put("lostRecords", run.losses.toReportJson(lost, run::seconds));
-        page.put("processing", groups.isEmpty() ? null : groups.get(0).fields());
+        page.put("processing", totals(groups.stream().limit(1).toList()));
         if (groups.size() > 1) {
             summedUp.add(ReportTranslator.Text.of("note.consumer-verdicts", groups.size()));
         }
+    }
+
+    private static Map<String, Object> totals(List<CheckResult> results) {
+        return results.isEmpty() ? null : ResultWriter.totals(results).asMap();
     }
 
     private void controllersAndReplicas() {

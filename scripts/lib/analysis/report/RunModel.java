@@ -1,9 +1,9 @@
 package scripts.lib.analysis.report;
 
 import static java.util.Map.entry;
-import static scripts.lib.analysis.report.Verdicts.Check.*;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +15,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.PowerCuts;
+import scripts.lib.checks.stored.LostRecords;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.RunResult;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.FaultTimeline;
 
@@ -63,7 +69,7 @@ final class RunModel {
     final Map<String, Tally> errors = new LinkedHashMap<>();
     final Map<String, Long> unknownTypes = new TreeMap<>();
     final Producers producers = new Producers();
-    final Verdicts verdicts = new Verdicts();
+    final LatestResults verdicts = new LatestResults();
     final PowerCuts powerCuts = new PowerCuts();
     final LostRecords losses = new LostRecords();
     Optional<OwnPage> ownPage = Optional.empty();
@@ -115,16 +121,9 @@ final class RunModel {
             entry("wait", this::unexplained),
             entry("perf-window", event -> windows.add(event)),
             entry("perf-summary", this::loadSummary),
-            entry("replicas-verdict", event -> verdicts.add(REPLICAS, event, "same", "replicas")),
-            entry("transaction-verdict", event -> verdicts.add(Verdicts.Check.TRANSACTIONS, event, "transactions")),
             entry("evidence", event -> evidence = Optional.of(event)),
             entry("expectation", this::addExpectation),
-            entry("mystery", event -> event.whole("seed")),
-            entry("load-verdict", event -> verdicts.add(LOAD, event)),
-            entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),
-            entry("consumer-verdict", event -> verdicts.add(CONSUMERS, event, "committed")),
-            entry("said-verdict", event -> verdicts.add(WORD, event, "said")),
-            entry("verdict", this::verdict));
+            entry("mystery", event -> event.whole("seed")));
 
     /** @param isWhole whether what faults cost is worked out from every event, once the run has ended */
     RunModel(boolean isWhole) {
@@ -164,7 +163,7 @@ final class RunModel {
     /** Takes an event, or refuses it when a field is missing that its type has to have. */
     void accept(Event event) {
         long time = plausible(event.time());
-        handlers.getOrDefault(event.type(), this::unknown).accept(event);
+        handlers.getOrDefault(event.type(), this::resultOrUnknown).accept(event);
         costs.accept(event);
         powerCuts.accept(event);
         events++;
@@ -352,12 +351,37 @@ final class RunModel {
         return !verdicts.isEmpty();
     }
 
+    /** The events don't show how the user's programs have exited, or whether the run was finished. */
+    RunResult result(Optional<VerdictFile> verdictFile) {
+        Set<Check> missing = EnumSet.noneOf(Check.class);
+        if (lacksDeliveryCheck()) {
+            missing.add(Check.DELIVERY);
+        }
+        if (lacksProcessingCheck()) {
+            missing.add(Check.PROCESSING);
+        }
+
+        String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
+        List<CheckResult> checks = verdicts.newestFirst();
+        checks = ResultReader.withCausesOfLoss(checks, Check.DELIVERY, producerAcks(verdictFile), powerCuts.worst());
+        checks = ResultReader.withCausesOfLoss(checks, Check.LOAD, loadAcks, powerCuts.worst());
+
+        String scenario = String.valueOf(setup.get("scenario"));
+        return new RunResult(scenario, checks, missing, expectations, List.copyOf(unchecked), false, Cli.OK);
+    }
+
+    /** Returns the producers' acks setting from the events or the verdict file, or an empty string if it's unknown. */
+    String producerAcks(Optional<VerdictFile> verdictFile) {
+        String seen = producers.acks();
+        return seen.isEmpty() ? verdictFile.map(VerdictFile::acks).orElse("") : seen;
+    }
+
     boolean lacksDeliveryCheck() {
-        return acks.count() > 0 && verdicts.of(DELIVERY).isEmpty();
+        return acks.count() > 0 && !verdicts.has(Check.DELIVERY);
     }
 
     boolean lacksProcessingCheck() {
-        return consumers.hasGroups() && verdicts.of(PROCESSING, CONSUMERS).isEmpty();
+        return consumers.hasGroups() && !verdicts.has(Check.PROCESSING) && !verdicts.has(Check.CONSUMERS);
     }
 
     private void loadSummary(Event event) {
@@ -365,10 +389,15 @@ final class RunModel {
         if (loadSummaries.size() < SUMMARIES) loadSummaries.add(event.scalars());
     }
 
-    private void verdict(Event event) {
-        boolean isOfLedger = event.has("acknowledged");
-        verdicts.add(isOfLedger ? DELIVERY : TOPIC, event);
-        if (isOfLedger) losses.add(event);
+    private void resultOrUnknown(Event event) {
+        ResultReader.read(event).ifPresentOrElse(result -> addResult(result, event), () -> unknown(event));
+    }
+
+    private void addResult(CheckResult result, Event event) {
+        verdicts.add(result, event.time());
+        if (result.check() == Check.DELIVERY) {
+            losses.add(event);
+        }
     }
 
     private void unknown(Event event) {

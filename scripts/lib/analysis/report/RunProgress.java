@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Check;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.InjectedFault;
 
@@ -33,16 +34,12 @@ enum RunProgress {
         }
 
         Instant nextStepDeadline = Event.instant(lastStepEndUs).plus(MAX_PAUSE_BETWEEN_STEPS);
-        return !run.verdicts.of(Verdicts.Check.REPLICAS).isEmpty()
-                || Instant.now().isAfter(nextStepDeadline);
+        return run.verdicts.has(Check.REPLICAS) || Instant.now().isAfter(nextStepDeadline);
     }
 
     /** A run of standalone scripts has ended if all its clients are checked, and no write or fault came later. */
     private static boolean isFullyChecked(RunModel run) {
-        long lastCheckUs = run.verdicts.of(Verdicts.Check.values()).stream()
-                .mapToLong(Event::time)
-                .max()
-                .orElse(0);
+        long lastCheckUs = run.verdicts.latestTimeUs();
         boolean hasContinued = Stream.concat(
                         run.acks.last().stream(),
                         run.timeline.nodeFaults().stream().map(InjectedFault::at))

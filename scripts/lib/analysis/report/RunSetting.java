@@ -3,6 +3,9 @@ package scripts.lib.analysis.report;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.core.events.Event;
 
 /**
@@ -24,7 +27,7 @@ record RunSetting(String name, String value, String description) {
                 setup.text("scenario", verdictFile.map(VerdictFile::scenario).orElse(""));
         String kafkaVersion = setup.text("kafka", "");
         String timeouts = setup.text("timeouts", "");
-        String acks = producerAcks(run, verdictFile);
+        String acks = run.producerAcks(verdictFile);
         String minIsr = setup.text("minInSync", "");
 
         return Stream.of(
@@ -48,12 +51,6 @@ record RunSetting(String name, String value, String description) {
                         new RunSetting(translator.translate("setting.rate"), describeRate(setup, translator), ""))
                 .filter(setting -> !setting.value.isEmpty())
                 .toList();
-    }
-
-    /** Returns the producers' acks setting from the events or the verdict file, or an empty string if it's unknown. */
-    static String producerAcks(RunModel run, Optional<VerdictFile> verdictFile) {
-        String acks = run.producers.acks();
-        return acks.isEmpty() ? verdictFile.map(VerdictFile::acks).orElse("") : acks;
     }
 
     private static String describeNodes(RunModel run, Event setup, ReportTranslator translator) {
@@ -91,8 +88,8 @@ record RunSetting(String name, String value, String description) {
                 .max()
                 .orElse(0);
 
-        List<Event> verdicts = run.verdicts.of(Verdicts.Check.LOAD);
-        long records = verdicts.isEmpty() ? sent : Verdicts.count(verdicts, "acknowledged");
+        List<CheckResult> verdicts = run.result(Optional.empty()).of(Check.LOAD);
+        long records = verdicts.isEmpty() ? sent : CheckResult.sum(verdicts, Count.ACKNOWLEDGED);
         return records == 0 ? "" : translator.translate("web.setting.records", records);
     }
 }

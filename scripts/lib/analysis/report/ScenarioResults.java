@@ -3,20 +3,21 @@ package scripts.lib.analysis.report;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.checks.verdict.RunResult;
 
 /** Describes the results of a scenario's expectations, and the absence of a known failure. */
 final class ScenarioResults {
-    private final RunModel run;
+    private final RunResult run;
     private final ReportTranslator translator;
 
-    ScenarioResults(RunModel run, ReportTranslator translator) {
+    ScenarioResults(RunResult run, ReportTranslator translator) {
         this.run = run;
         this.translator = translator;
     }
 
     /** Returns a line for each expectation, starting with the unmet ones. */
     List<StatusLine> statusLines() {
-        return run.expectations.entrySet().stream()
+        return run.expectations().entrySet().stream()
                 .map(expectation -> describe(expectation.getKey(), expectation.getValue()))
                 .sorted(Comparator.comparing(StatusLine::severity))
                 .toList();
@@ -38,7 +39,7 @@ final class ScenarioResults {
     /** Returns the headline of a run that has passed, if its scenario reproduces a known failure. */
     Optional<String> describeAvoidedFailure() {
         return Optional.ofNullable(
-                switch (String.valueOf(run.setup.get("scenario"))) {
+                switch (run.scenario()) {
                     case "last-replica-standing" -> translator.translate("avoided.last-replica");
                     case "late-abort" -> translator.translate("avoided.late-abort");
                     case "late-commit" -> translator.translate("avoided.late-commit");

@@ -1,14 +1,24 @@
 package scripts.lib.analysis.report;
 
 import java.util.Locale;
+import scripts.lib.checks.verdict.Result;
 
-/** The outcome of a headline or status line. The order is from worst to best, and each name is also a CSS class. */
+/** The style of a headline or status line. Lines are listed in this order, and each name is also a CSS class. */
 public enum Severity {
     FAIL,
     INCOMPLETE,
     PASS,
     /** The text is informational, and no check applies to it. */
     NONE;
+
+    public static Severity of(Result result) {
+        return valueOf(result.name());
+    }
+
+    /** Don't call this for {@link #NONE}. */
+    Result result() {
+        return Result.valueOf(name());
+    }
 
     @Override
     public String toString() {

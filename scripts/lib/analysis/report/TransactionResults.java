@@ -1,21 +1,27 @@
 package scripts.lib.analysis.report;
 
+import static scripts.lib.checks.verdict.Check.TRANSACTIONS;
+import static scripts.lib.checks.verdict.CheckResult.sum;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.checks.transactions.TransactionAnomaly;
 import scripts.lib.checks.transactions.TransactionVerdict;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.events.Event;
 
 /** Describes the verdicts on a run's transactions. */
 final class TransactionResults {
-    private final List<Event> verdicts;
+    private final List<CheckResult> verdicts;
     private final ReportTranslator translator;
     private final Messages messages;
 
-    TransactionResults(Verdicts all, ReportTranslator translator) {
-        verdicts = all.of(Verdicts.Check.TRANSACTIONS);
+    TransactionResults(RunResult run, ReportTranslator translator) {
+        verdicts = run.of(TRANSACTIONS);
         this.translator = translator;
         messages = Messages.of(translator.language, TransactionVerdict.MESSAGES);
     }
@@ -25,7 +31,7 @@ final class TransactionResults {
     }
 
     private long count(TransactionAnomaly anomaly) {
-        return Verdicts.count(verdicts, anomaly.field());
+        return sum(verdicts, anomaly);
     }
 
     /** Returns a sentence for each kind of anomaly, starting with the most serious one. */
@@ -43,19 +49,17 @@ final class TransactionResults {
 
     /** A verdict that found an anomaly can still have left other transactions unchecked. */
     List<String> caveats() {
-        List<Event> inconclusive = verdicts.stream()
-                .filter(verdict -> verdict.text("verdict").equals("incomplete")
-                        || !verdict.list("incomplete").isEmpty())
-                .toList();
-        return Verdicts.caveat(translator.translate("check.transactions-incomplete"), inconclusive);
+        List<CheckResult> inconclusive =
+                verdicts.stream().filter(CheckResult::hasDoubt).toList();
+        return Caveats.describe(translator.translate("check.transactions-incomplete"), inconclusive);
     }
 
     /** Returns nothing unless transactions were checked and all of them passed. */
     Optional<String> describePass() {
-        boolean hasPassed = !verdicts.isEmpty()
-                && verdicts.stream().allMatch(verdict -> verdict.text("verdict").equals("pass"));
+        boolean hasPassed =
+                !verdicts.isEmpty() && verdicts.stream().allMatch(verdict -> verdict.result() == Result.PASS);
         return hasPassed
-                ? Optional.of(translator.translate("check.transactions", Verdicts.count(verdicts, "transactions")))
+                ? Optional.of(translator.translate("check.transactions", sum(verdicts, Count.TRANSACTIONS)))
                 : Optional.empty();
     }
 }

@@ -8,7 +8,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 
 /**
@@ -16,9 +17,8 @@ import scripts.lib.core.events.Event;
  *
  * @param answers the student's answers; empty if the run had no mystery
  */
-record VerdictFile(Event json, List<GivenAnswer> answers) {
+record VerdictFile(Result verdict, Event json, List<GivenAnswer> answers) {
     private static final int MAX_BYTES = 1_000_000;
-    private static final Set<String> OUTCOMES = Set.of("pass", "incomplete", "fail");
 
     /** Reads the file in a run's directory. A missing or invalid file is ignored, because the events are sufficient. */
     static Optional<VerdictFile> read(Path runDirectory) {
@@ -31,15 +31,10 @@ record VerdictFile(Event json, List<GivenAnswer> answers) {
             Event json = new Event(JSON.std.mapFrom(in.readNBytes(MAX_BYTES)));
             List<GivenAnswer> answers =
                     json.objects("answers").stream().map(GivenAnswer::fromJson).toList();
-            VerdictFile verdictFile = new VerdictFile(json, answers);
-            return OUTCOMES.contains(verdictFile.verdict()) ? Optional.of(verdictFile) : Optional.empty();
+            return ResultReader.verdictOf(json).map(verdict -> new VerdictFile(verdict, json, answers));
         } catch (IOException | IllegalArgumentException unreadable) {
             return Optional.empty();
         }
-    }
-
-    String verdict() {
-        return json.text("verdict");
     }
 
     /** Returns the run's summary. Earlier releases wrote only "text", which starts with the outcome in upper case. */

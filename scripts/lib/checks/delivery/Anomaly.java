@@ -1,5 +1,7 @@
 package scripts.lib.checks.delivery;
 
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Findings;
 
 /** What can be wrong with a record, in the order in which it is printed; docs/reference/checks.md defines each kind. */
@@ -26,11 +28,16 @@ public enum Anomaly implements Findings.Kind {
     }
 
     /** Returns whether it fails the check of a producer; one that is idempotent promises more. */
-    boolean fails(boolean isIdempotent) {
+    public boolean fails(boolean isIdempotent) {
         return switch (this) {
             case LOST, INCONSISTENT, ABORTED_READ, PHANTOM -> true;
             case DUPLICATE, REORDERED -> isIdempotent;
             case UNSEEN, EXPIRED, ABORTED -> false;
         };
+    }
+
+    /** The records of a load test have no IDs, so one also counts as lost if its offset was acknowledged again. */
+    public static long lostIn(CheckResult result) {
+        return result.count(LOST) + (result.check() == Check.LOAD ? result.count(INCONSISTENT) : 0);
     }
 }

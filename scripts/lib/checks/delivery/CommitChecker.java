@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.ConsumerLedger.GroupCommits;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Findings;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
@@ -70,8 +70,8 @@ final class CommitChecker extends LogCheck {
         commits.startOffsets.forEach(this::checkStartOffset);
     }
 
-    /** Emits a verdict for each group and topic whose consumers connected through a witness proxy. */
-    static List<ConsumerVerdict> check(Cli.Common common, ConsumerLedger ledger) throws Exception {
+    /** Returns a verdict for each group and topic whose consumers connected through a witness proxy. */
+    static List<ConsumerVerdict> check(CheckContext context, ConsumerLedger ledger) throws Exception {
         List<ConsumerVerdict> verdicts = new ArrayList<>();
         for (GroupCommits commits : ledger.commits()) {
             CommitChecker checker = new CommitChecker(commits, ledger);
@@ -79,11 +79,11 @@ final class CommitChecker extends LogCheck {
                 continue;
             }
             if (checker.needsLog()) {
-                TopicReader.readTolerantly(common, checker);
+                TopicReader.readTolerantly(context, checker);
             }
 
             ConsumerVerdict verdict = checker.verdict();
-            common.emit("consumer-verdict", verdict.fields().toArray());
+            context.conclude(verdict);
             verdicts.add(verdict);
             if (checker.interrupted) {
                 break;

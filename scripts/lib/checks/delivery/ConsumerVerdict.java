@@ -2,8 +2,13 @@ package scripts.lib.checks.delivery;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -24,18 +29,10 @@ public record ConsumerVerdict(
         implements Verdict<ConsumerAnomaly> {
 
     @Override
-    public EventFields fields() {
-        return new EventFields()
-                .with("verdict", verdict())
-                .with("group", group)
-                .with("topic", topic)
-                .with("clients", clients)
-                .with("committed", committed)
-                .with("neverRead", neverRead)
-                .withCounts(outcome.findings().counts(), ConsumerAnomaly::field)
-                .with("incomplete", incomplete())
-                .with("partitions", outcome.findings().partitions())
-                .with("examples", outcome.findings().examples());
+    public CheckResult checkResult() {
+        var subject = new CheckResult.Subject(topic, group, "", List.of());
+        Map<Count, Long> counts = Map.of(Count.COMMITTED, committed, Count.NEVER_READ, neverRead);
+        return outcome.toResult(Check.CONSUMERS, subject, counts);
     }
 
     @Override

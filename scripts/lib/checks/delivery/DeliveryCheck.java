@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.*;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.transactions.TransactionCheck;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
@@ -14,22 +15,22 @@ public final class DeliveryCheck {
     private DeliveryCheck() {}
 
     /**
-     * Reads ledgers of resilient-producer and their topic, and emits the verdict.
+     * Reads ledgers of resilient-producer and their topic, and returns the verdict.
      *
      * @param eventsFrom the run's events, with its faults; null: unknown
      * @param powerLoss the run's power cuts, which may explain a loss
      */
-    public static DeliveryVerdict check(Cli.Common common, List<File> ledgers, File eventsFrom, PowerLoss powerLoss)
+    public static DeliveryVerdict check(CheckContext context, List<File> ledgers, File eventsFrom, PowerLoss powerLoss)
             throws Exception {
-        DeliveryChecker checker = checker(common, eventsFrom);
+        DeliveryChecker checker = checker(context, eventsFrom);
         checker.load(ledgers);
-        TopicReader.read(common, checker);
-        return judge(common, checker, powerLoss);
+        TopicReader.read(context, checker);
+        return judge(context, checker, powerLoss);
     }
 
-    /** Reads ledgers of resilient-producer, which may be of several topics, and emits a verdict for each topic. */
+    /** Reads ledgers of resilient-producer, which may be of several topics, and returns a verdict for each topic. */
     public static List<DeliveryVerdict> checkEachTopic(
-            Cli.Common common, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
+            CheckContext context, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
         Map<String, List<File>> byTopic = new LinkedHashMap<>();
         for (File ledger : ledgers)
             byTopic.computeIfAbsent(LedgerReader.headOf(ledger).topic, topic -> new ArrayList<>())
@@ -38,13 +39,13 @@ public final class DeliveryCheck {
         byTopic.keySet().removeIf(topic -> !topics.includes(topic));
         PowerLoss powerLoss = PowerCuts.read(ledgers.get(0), eventsFrom);
         if (byTopic.size() == 1)
-            return List.of(check(common, byTopic.values().iterator().next(), eventsFrom, powerLoss));
+            return List.of(check(context, byTopic.values().iterator().next(), eventsFrom, powerLoss));
         List<DeliveryVerdict> verdicts = new ArrayList<>();
         for (List<File> ofTopic : byTopic.values()) {
-            DeliveryChecker checker = checker(common, eventsFrom);
+            DeliveryChecker checker = checker(context, eventsFrom);
             checker.load(ofTopic);
-            TopicReader.readTolerantly(common, checker);
-            verdicts.add(judge(common, checker, powerLoss));
+            TopicReader.readTolerantly(context, checker);
+            verdicts.add(judge(context, checker, powerLoss));
             if (checker.interrupted) break;
         }
         return verdicts;
@@ -60,9 +61,9 @@ public final class DeliveryCheck {
      * topic that they read from.
      */
     public static List<Verdict<?>> checkClients(
-            Cli.Common common, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
+            CheckContext context, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
         ConsumerLedger consumers = ConsumerLedger.read(ledgers);
-        Map<List<String>, DeliveryChecker> written = written(common, ledgers, eventsFrom);
+        Map<List<String>, DeliveryChecker> written = written(context, ledgers, eventsFrom);
         Set<String> known = new TreeSet<>();
         written.values().forEach(checker -> known.add(checker.topic));
         consumers.commits().forEach(committed -> known.add(committed.topic));
@@ -70,12 +71,12 @@ public final class DeliveryCheck {
         written.values().removeIf(checker -> !topics.includes(checker.topic));
         consumers.commits().removeIf(committed -> !topics.includes(committed.topic));
         PowerLoss powerLoss = PowerCuts.read(ledgers.get(0), eventsFrom);
-        List<Verdict<?>> verdicts = new ArrayList<>(judge(common, written.values(), powerLoss));
+        List<Verdict<?>> verdicts = new ArrayList<>(judge(context, written.values(), powerLoss));
         boolean isInterrupted =
                 verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted());
-        if (!isInterrupted) verdicts.addAll(CommitChecker.check(common, consumers));
+        if (!isInterrupted) verdicts.addAll(CommitChecker.check(context, consumers));
         if (verdicts.stream().noneMatch(verdict -> verdict.outcome().interrupted())) {
-            TransactionCheck.run(common, ledgers, topics::includes).ifPresent(verdicts::add);
+            TransactionCheck.run(context, ledgers, topics::includes).ifPresent(verdicts::add);
         }
         if (verdicts.isEmpty()) {
             throw new Cli.Exit(
@@ -92,29 +93,29 @@ public final class DeliveryCheck {
         return remaining;
     }
 
-    /** Emits a verdict for each group and topic that clients of witnesses read from, and committed. */
-    public static List<ConsumerVerdict> checkGroups(Cli.Common common, List<File> ledgers) throws Exception {
-        return CommitChecker.check(common, ConsumerLedger.read(ledgers));
+    /** Returns a verdict for each group and topic that clients of witnesses read from, and committed. */
+    public static List<ConsumerVerdict> checkGroups(CheckContext context, List<File> ledgers) throws Exception {
+        return CommitChecker.check(context, ConsumerLedger.read(ledgers));
     }
 
     /**
-     * Reads ledgers of witnesses and the topics that clients wrote to, and emits a verdict for each topic.
+     * Reads ledgers of witnesses and the topics that clients wrote to, and returns a verdict for each topic.
      *
      * @param powerLoss the run's power cuts, which may explain a loss
      */
-    public static List<DeliveryVerdict> checkWitnessed(Cli.Common common, List<File> ledgers, PowerLoss powerLoss)
+    public static List<DeliveryVerdict> checkWitnessed(CheckContext context, List<File> ledgers, PowerLoss powerLoss)
             throws Exception {
-        return judge(common, written(common, ledgers, null).values(), powerLoss);
+        return judge(context, written(context, ledgers, null).values(), powerLoss);
     }
 
     /** Returns the topics that clients wrote to, by name and id: one may have been deleted and made again meanwhile. */
-    private static Map<List<String>, DeliveryChecker> written(Cli.Common common, List<File> ledgers, File eventsFrom)
+    private static Map<List<String>, DeliveryChecker> written(CheckContext context, List<File> ledgers, File eventsFrom)
             throws Exception {
         Map<List<String>, DeliveryChecker> checkers = new LinkedHashMap<>();
         for (File ledger : ledgers) {
             for (ProducerLedger producer : LedgerReader.read(ledger)) {
                 List<String> topic = List.of(producer.topic, "" + producer.topicId);
-                if (!checkers.containsKey(topic)) checkers.put(topic, checker(common, eventsFrom));
+                if (!checkers.containsKey(topic)) checkers.put(topic, checker(context, eventsFrom));
                 checkers.get(topic).add(producer);
             }
         }
@@ -131,55 +132,55 @@ public final class DeliveryCheck {
     }
 
     private static List<DeliveryVerdict> judge(
-            Cli.Common common, Collection<DeliveryChecker> checkers, PowerLoss powerLoss) throws Exception {
+            CheckContext context, Collection<DeliveryChecker> checkers, PowerLoss powerLoss) throws Exception {
         List<DeliveryVerdict> verdicts = new ArrayList<>();
         for (DeliveryChecker checker : checkers) {
-            TopicReader.readTolerantly(common, checker);
-            verdicts.add(judge(common, checker, powerLoss));
+            TopicReader.readTolerantly(context, checker);
+            verdicts.add(judge(context, checker, powerLoss));
             if (checker.interrupted) break;
         }
         return verdicts;
     }
 
-    private static DeliveryChecker checker(Cli.Common common, File eventsFrom) throws Exception {
+    private static DeliveryChecker checker(CheckContext context, File eventsFrom) throws Exception {
         DeliveryChecker checker = new DeliveryChecker();
         if (eventsFrom != null) {
             checker.faults.addAll(FaultWindow.Reader.read(
                     eventsFrom,
-                    lines -> common.say(
-                            "The check skipped %s in %s, so it may have missed a fault.",
-                            Quantity.plain(lines, "unreadable line"), eventsFrom)));
+                    lines -> context.notices()
+                            .say(
+                                    "The check skipped %s in %s, so it may have missed a fault.",
+                                    Quantity.plain(lines, "unreadable line"), eventsFrom)));
         }
         return checker;
     }
 
-    private static DeliveryVerdict judge(Cli.Common common, DeliveryChecker checker, PowerLoss powerLoss)
+    private static DeliveryVerdict judge(CheckContext context, DeliveryChecker checker, PowerLoss powerLoss)
             throws Exception {
         checker.awaitLedgers();
         checker.powerLoss = powerLoss;
         DeliveryVerdict verdict = checker.verdict();
-        common.emit("verdict", verdict.fields().toArray());
-        return verdict;
+        return context.conclude(verdict);
     }
 
     /**
-     * Reads ledgers of perf and their topics, and emits a verdict for each topic.
+     * Reads ledgers of perf and their topics, and returns a verdict for each topic.
      *
      * @param powerLoss the run's power cuts, which may explain a loss
      */
     public static List<LoadVerdict> checkLoad(
-            Cli.Common common, List<File> ledgers, TopicFilter topics, PowerLoss powerLoss) throws Exception {
+            CheckContext context, List<File> ledgers, TopicFilter topics, PowerLoss powerLoss) throws Exception {
         Map<String, LoadChecker> checkers = new LinkedHashMap<>();
         for (File ledger : ledgers) LoadLedger.read(ledger, checkers);
         topics.requireKnown(checkers.keySet());
         checkers.keySet().removeIf(topic -> !topics.includes(topic));
         List<LoadVerdict> verdicts = new ArrayList<>();
         for (LoadChecker checker : checkers.values()) {
-            if (checkers.size() == 1) TopicReader.read(common, checker);
-            else TopicReader.readTolerantly(common, checker);
+            if (checkers.size() == 1) TopicReader.read(context, checker);
+            else TopicReader.readTolerantly(context, checker);
             checker.powerLoss = powerLoss;
             LoadVerdict verdict = checker.verdict();
-            common.emit("load-verdict", verdict.fields().toArray());
+            context.conclude(verdict);
             verdicts.add(verdict);
             if (checker.interrupted) break;
         }

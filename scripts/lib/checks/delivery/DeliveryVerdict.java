@@ -1,10 +1,15 @@
 package scripts.lib.checks.delivery;
 
-import java.time.Instant;
 import java.util.*;
-import java.util.stream.Stream;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
@@ -52,44 +57,35 @@ public record DeliveryVerdict(
     }
 
     @Override
-    public EventFields fields() {
-        EventFields fields = new EventFields()
-                .with("verdict", verdict())
-                .with("topic", scope.topic)
-                .with("producers", scope.producers)
-                .with("acknowledged", ledger.acknowledged())
-                .with("failed", ledger.failed())
-                .with("indeterminate", ledger.landed() + ledger.absent())
-                .with("indeterminateLanded", ledger.landed())
-                .with("indeterminateAbsent", ledger.absent())
-                .with("read", log.read)
-                .with("other", log.other)
-                .with("unknown", log.unknown)
-                .withCounts(outcome.findings().counts(), Anomaly::field)
-                .with("incomplete", incomplete())
-                .with("partitions", outcome.findings().partitions())
-                .with("faults", faultFields())
-                .with("examples", outcome.findings().examples());
-        if (lossTimesMs.getCount() > 0) {
-            fields.with("lostFrom", Instant.ofEpochMilli(lossTimesMs.getMin()).toString());
-            fields.with("lostTo", Instant.ofEpochMilli(lossTimesMs.getMax()).toString());
+    public CheckResult checkResult() {
+        Map<Count, Long> counts = new EnumMap<>(Count.class);
+        counts.put(Count.ACKNOWLEDGED, ledger.acknowledged());
+        counts.put(Count.FAILED, ledger.failed());
+        counts.put(Count.INDETERMINATE, ledger.landed() + ledger.absent());
+        counts.put(Count.INDETERMINATE_LANDED, ledger.landed());
+        counts.put(Count.INDETERMINATE_ABSENT, ledger.absent());
+        counts.put(Count.READ, log.read);
+        counts.put(Count.OTHER, log.other);
+        counts.put(Count.UNKNOWN, log.unknown);
+        if (isWitnessed()) {
+            counts.put(Count.DELETED, log.deleted);
+            counts.put(Count.EQUAL, log.equal);
+            counts.put(Count.REJECTED, scope.clients.rejected());
+            counts.put(Count.COMMITTED_AFTER_REJECTION, scope.clients.commitsAfterRejection());
         }
-        List<String> permitted = Stream.of(Anomaly.DUPLICATE, Anomaly.REORDERED, Anomaly.INCONSISTENT)
-                .filter(anomaly -> count(anomaly) > 0 && !outcome.failed().contains(anomaly))
-                .map(Anomaly::field)
-                .toList();
-        if (outcome.result() == Result.FAIL && !permitted.isEmpty()) {
-            fields.with("permitted", permitted);
-        }
-        boolean areKnown = !scope.clients.settings().isEmpty();
-        if (areKnown) {
-            fields.with("deleted", log.deleted).with("equal", log.equal);
-            fields.with("rejected", scope.clients.rejected());
-            fields.with("committedAfterRejection", scope.clients.commitsAfterRejection());
-            fields.with("clients", scope.clients.fields()).with("notes", notes());
-        }
-        if (areKnown || !reasons().isEmpty()) fields.with("reasons", Diagnosis.fields(reasons(), Diagnosis.ENGLISH));
-        return fields;
+
+        var subject = CheckResult.Subject.ofTopic(scope.topic, scope.producers);
+        CheckResult result = outcome.toResult(Check.DELIVERY, subject, counts);
+        return isWitnessed() || !reasons().isEmpty() ? result.withCauses(reasons()) : result;
+    }
+
+    /** Returns true if the witness proxy has seen the clients, so that their settings are known. */
+    public boolean isWitnessed() {
+        return !scope.clients.settings().isEmpty();
+    }
+
+    public List<EventFields> clientFields() {
+        return scope.clients.fields();
     }
 
     // ---- Why ----
@@ -109,7 +105,7 @@ public record DeliveryVerdict(
     /** Returns what fails nothing, and a team should know: what may be lost another time, or was sent in vain. */
     public List<String> warnings(Messages words) {
         List<String> warnings = new ArrayList<>(scope.clients.warnings(words));
-        if (outcome.result() == Verdict.Result.PASS && scope.clients.anyUsesAcks1())
+        if (outcome.result() == Result.PASS && scope.clients.anyUsesAcks1())
             warnings.add(words.text("warning.leader-alone"));
         return warnings;
     }
@@ -120,7 +116,7 @@ public record DeliveryVerdict(
     }
 
     /** Returns a sentence for each thing that is worth knowing. */
-    private List<String> notes() {
+    public List<String> notes() {
         Messages words = Diagnosis.ENGLISH;
         List<String> notes = new ArrayList<>();
         scope.clients.describe().ifPresent(notes::add);
@@ -147,12 +143,6 @@ public record DeliveryVerdict(
     @Override
     public String limits() {
         return String.join("\n", notes());
-    }
-
-    private List<EventFields> faultFields() {
-        return faults.entrySet().stream()
-                .map(fault -> fault.getKey().fields("anomalies", fault.getValue()))
-                .toList();
     }
 
     @Override

@@ -10,16 +10,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 
 /** A cause of lost or duplicated records and the number of records that it explains, with translated advice. */
-public record Diagnosis(AnomalyCause cause, long records) {
+public record Diagnosis(AnomalyCause cause, long records) implements CheckResult.Cause {
     /** The name of the message bundle, for callers that load it in the user's language. */
     public static final String MESSAGES = "delivery-messages";
 
-    static final Messages ENGLISH = Messages.of("en", MESSAGES);
+    public static final Messages ENGLISH = Messages.of("en", MESSAGES);
+
+    /** Returns the causes in the result of a delivery check or a load check. */
+    public static List<Diagnosis> of(CheckResult result) {
+        return result.causes().orElse(List.of()).stream()
+                .map(Diagnosis.class::cast)
+                .toList();
+    }
 
     /** Attributes the producers' lost and duplicated records to causes, and returns one diagnosis per cause. */
     static List<Diagnosis> diagnose(List<Evidence> producers) {

@@ -33,7 +33,7 @@ import scripts.lib.faults.timeline.LinkFault;
  *
  * @param until when every replica was in sync after it; without such an event, when it was restored; else never
  */
-record FaultWindow(int node, String mode, long at, long until) {
+public record FaultWindow(int node, String mode, long at, long until) {
     /**
      * A record that was acknowledged up to this long before a fault may be lost by it, or be sent again: a follower in
      * sync lags no longer (replica.lag.time.max.ms).
@@ -66,7 +66,7 @@ record FaultWindow(int node, String mode, long at, long until) {
     }
 
     /** Returns its fields in JSON, and one more. */
-    EventFields fields(String name, long value) {
+    public EventFields fields(String name, long value) {
         EventFields fields = new EventFields()
                 .with("node", node)
                 .with("mode", mode)

@@ -1,10 +1,14 @@
 package scripts.lib.checks.delivery;
 
 import java.util.*;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.events.EventFields;
 
 /**
  * What a check of perf's records says: which of the acknowledged offsets have a record of the run's time.
@@ -23,26 +27,20 @@ public record LoadVerdict(
 
     /** Returns how many acknowledged records are gone: also one for each offset that was acknowledged again. */
     public long lost() {
-        return count(Anomaly.LOST) + count(Anomaly.INCONSISTENT);
+        return Anomaly.lostIn(checkResult());
     }
 
     @Override
-    public EventFields fields() {
-        EventFields fields = new EventFields()
-                .with("verdict", verdict())
-                .with("topic", topic)
-                .with("runs", runs)
-                .with("acknowledged", counts.acknowledged)
-                .with("found", counts.found)
-                .with("failed", counts.failed)
-                .with("unresolved", counts.unresolved)
-                .with("read", counts.read)
-                .withCounts(outcome.findings().counts(), Anomaly::field)
-                .with("gaps", counts.gaps)
-                .with("incomplete", incomplete())
-                .with("partitions", outcome.findings().partitions())
-                .with("examples", outcome.findings().examples());
-        return reasons.isEmpty() ? fields : fields.with("reasons", Diagnosis.fields(reasons, Diagnosis.ENGLISH));
+    public CheckResult checkResult() {
+        Map<Count, Long> figures = Map.of(
+                Count.ACKNOWLEDGED, counts.acknowledged,
+                Count.FOUND, counts.found,
+                Count.FAILED, counts.failed,
+                Count.UNRESOLVED, counts.unresolved,
+                Count.READ, counts.read,
+                Count.GAPS, counts.gaps);
+        CheckResult result = outcome.toResult(Check.LOAD, CheckResult.Subject.ofTopic(topic, runs), figures);
+        return reasons.isEmpty() ? result : result.withCauses(reasons);
     }
 
     @Override

@@ -1,22 +1,21 @@
 package scripts.lib.checks.delivery;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 
-/** The --topic option, which restricts a check to some of the topics in its ledgers. */
+/** Restricts a check to some of the topics in its ledgers. */
 public final class TopicFilter {
-    @Option(
-            names = "--topic",
-            split = " *, *",
-            hideParamSyntax = true, // The label already shows that the option takes a list.
-            paramLabel = "TOPIC,...",
-            description = "Check only these topics (default: all topics that the clients produced to or consumed from)."
-                    + " You can repeat this option.")
-    Set<String> topics = new LinkedHashSet<>();
+    public static final TopicFilter ALL = new TopicFilter(Set.of());
+
+    private final Set<String> topics;
+
+    public TopicFilter(Set<String> topics) {
+        this.topics = Collections.unmodifiableSet(new LinkedHashSet<>(topics));
+    }
 
     /** Returns the topics that the user specified. An empty set selects all topics. */
     public Set<String> explicitTopics() {

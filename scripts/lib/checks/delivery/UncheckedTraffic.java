@@ -2,7 +2,6 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,19 +18,12 @@ public record UncheckedTraffic(String kind, String subject) {
     /** The proxy writes these kinds to the ledger. The other kinds follow from the ledger's deliveries and commits. */
     private static final Set<String> PROXY_KINDS = Set.of("share-group", "reset", "request");
 
-    /** Emits an event for each kind of such traffic in the ledgers, and returns the sentences in English. */
-    public static List<String> report(Cli.Common common, List<File> ledgers) throws IOException {
-        return report(common, ledgers, Diagnosis.ENGLISH);
+    public static List<UncheckedTraffic> find(List<File> ledgers) throws IOException {
+        return List.copyOf(find(ConsumerLedger.read(ledgers)));
     }
 
-    public static List<String> report(Cli.Common common, List<File> ledgers, Messages messages) throws IOException {
-        List<String> sentences = new ArrayList<>();
-        for (UncheckedTraffic traffic : find(ConsumerLedger.read(ledgers))) {
-            String sentence = messages.text("unchecked." + traffic.kind, Cli.printable(traffic.subject));
-            common.emit("unchecked", "kind", traffic.kind, "subject", traffic.subject, "text", sentence);
-            sentences.add(sentence);
-        }
-        return sentences;
+    public String describe(Messages messages) {
+        return messages.text("unchecked." + kind, Cli.printable(subject));
     }
 
     static Set<UncheckedTraffic> find(ConsumerLedger ledger) {

@@ -8,21 +8,21 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.checks.verdict.CheckContext;
 
 /** Reads a topic from a running cluster. */
 final class ClusterTopic implements TopicSource {
-    private final Cli.Common common;
+    private final CheckContext context;
     private final Admin admin;
     private final TopicQuery query;
     private final LogEnds logEnds;
 
     /** @param expectedId the ID that the topic had when it was written, or null if it is unknown */
-    ClusterTopic(Cli.Common common, Admin admin, String name, String expectedId) {
-        this.common = common;
+    ClusterTopic(CheckContext context, Admin admin, String name, String expectedId) {
+        this.context = context;
         this.admin = admin;
         this.query = new TopicQuery(admin, name, expectedId);
-        this.logEnds = new LogEnds(admin, query, common.clients());
+        this.logEnds = new LogEnds(admin, query, context.connection().clients());
     }
 
     @Override
@@ -32,7 +32,7 @@ final class ClusterTopic implements TopicSource {
 
     @Override
     public Offsets offsets() throws Exception {
-        Set<TopicPartition> partitions = query.require(common);
+        Set<TopicPartition> partitions = query.require(context.connection());
 
         ListOffsetsResult earliest = query.ask(partitions, OffsetSpec.earliest(), new ListOffsetsOptions());
         ListOffsetsResult latest = query.ask(partitions, OffsetSpec.latest(), new ListOffsetsOptions());
@@ -47,6 +47,6 @@ final class ClusterTopic implements TopicSource {
     @Override
     public void read(LogCheck check, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
             throws Exception {
-        new LogConsumer(common, check, logEnds).read(starts, ends);
+        new LogConsumer(context, check, logEnds).read(starts, ends);
     }
 }

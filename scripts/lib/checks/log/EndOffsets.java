@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 
 /**
  * A snapshot of the end offsets of all non-internal topics.
@@ -21,8 +21,8 @@ public record EndOffsets(Map<TopicPartition, Long> offsets, Map<String, String> 
     /** The offset of a partition whose leader didn't respond. */
     public static final long UNKNOWN = -1;
 
-    public static EndOffsets fetch(Cli.Common common) throws Exception {
-        try (Admin admin = common.admin()) {
+    public static EndOffsets fetch(ClusterConnection connection) throws Exception {
+        try (Admin admin = connection.admin()) {
             Set<String> names = admin.listTopics().names().get();
             Map<String, TopicDescription> topics =
                     admin.describeTopics(names).allTopicNames().get();

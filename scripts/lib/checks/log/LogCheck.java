@@ -6,6 +6,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
@@ -151,7 +152,7 @@ public abstract class LogCheck {
      */
     public final <K extends Enum<K> & Findings.Kind> Verdict.Outcome<K> outcome(
             Findings<K> findings, Set<K> failed, boolean isComplete) {
-        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isComplete && incomplete.isEmpty());
+        Result result = Result.of(!failed.isEmpty(), isComplete && incomplete.isEmpty());
         return new Verdict.Outcome<>(result, findings, failed, List.copyOf(incomplete), interrupted);
     }
 }

@@ -8,8 +8,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Deserializer;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Quantity;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.connection.Clients;
 
@@ -23,7 +23,7 @@ final class LogConsumer {
     private static final long REPORT_NANOS = 10_000_000_000L;
     private static final long TRUNCATION_CHECK_INTERVAL_NANOS = 5_000_000_000L;
 
-    private final Cli.Common common;
+    private final CheckContext context;
     private final LogCheck log;
     private final LogEnds logEnds;
     /** Up to where each partition has yet to be read. */
@@ -55,8 +55,8 @@ final class LogConsumer {
         }
     }
 
-    LogConsumer(Cli.Common common, LogCheck log, LogEnds logEnds) {
-        this.common = common;
+    LogConsumer(CheckContext context, LogCheck log, LogEnds logEnds) {
+        this.context = context;
         this.log = log;
         this.logEnds = logEnds;
     }
@@ -96,7 +96,7 @@ final class LogConsumer {
             return;
         }
 
-        logEnds.ofHealthyPartitions(possiblyTruncated, common.client()).forEach((partition, logEnd) -> {
+        logEnds.ofHealthyPartitions(possiblyTruncated).forEach((partition, logEnd) -> {
             possiblyTruncated.remove(partition);
             if (logEnd < targets.get(partition)) {
                 unreachableTargets.put(partition, targets.put(partition, logEnd));
@@ -106,8 +106,8 @@ final class LogConsumer {
     }
 
     private Properties properties() throws Exception {
-        Properties properties = common.client(
-                "enable.auto.commit", false, "isolation.level", log.isolation(), "auto.offset.reset", "none");
+        Properties properties = context.connection()
+                .client("enable.auto.commit", false, "isolation.level", log.isolation(), "auto.offset.reset", "none");
         properties.put("allow.auto.create.topics", false); // it may be deleted meanwhile
         DEFAULTS.forEach(properties::putIfAbsent);
         properties.keySet().removeAll(List.of("group.id", "group.instance.id", "group.protocol"));
@@ -131,7 +131,9 @@ final class LogConsumer {
                     .toList();
             consumer.pause(done);
             targets.keySet().removeAll(done);
-            if (targets.isEmpty() || System.nanoTime() - moved > common.options.timeout.toNanos()) return;
+            if (targets.isEmpty()
+                    || System.nanoTime() - moved
+                            > context.connection().timeout().toNanos()) return;
             logEnds.lookOnce(targets.keySet(), moved);
             try {
                 accept(consumer.poll(Duration.ofMillis(200)));
@@ -159,9 +161,10 @@ final class LogConsumer {
         String left = Terminal.left(share, seconds);
         log.screen.bar(share, String.format(Locale.ROOT, "%.0f records/s, %s", records / seconds, left));
         if (!log.screen.isOn() && moved - reported > REPORT_NANOS) {
-            common.say(
-                    "The check has read %s so far and is still reading %s.",
-                    Quantity.of(records, "record"), Quantity.of(targets.size(), "partition"));
+            context.notices()
+                    .say(
+                            "The check has read %s so far and is still reading %s.",
+                            Quantity.of(records, "record"), Quantity.of(targets.size(), "partition"));
             reported = moved;
         }
     }
@@ -171,13 +174,14 @@ final class LogConsumer {
      * read without reading records twice.
      */
     private void outOfRange(KafkaConsumer<byte[], Long> consumer, Map<TopicPartition, Long> positions) {
-        consumer.beginningOffsets(positions.keySet(), common.options.timeout).forEach((p, start) -> {
-            if (start > positions.get(p)) {
-                log.expired(p.partition(), positions.get(p), start);
-                goTo(consumer, p, start);
-            } else {
-                consumer.pause(List.of(p));
-            }
-        });
+        consumer.beginningOffsets(positions.keySet(), context.connection().timeout())
+                .forEach((p, start) -> {
+                    if (start > positions.get(p)) {
+                        log.expired(p.partition(), positions.get(p), start);
+                        goTo(consumer, p, start);
+                    } else {
+                        consumer.pause(List.of(p));
+                    }
+                });
     }
 }

@@ -11,6 +11,7 @@ import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.observer.QuorumQuery;
 
 /**
  * Looks at where partitions end whose acknowledged offsets could not all be reached: twice, since a high watermark that
@@ -40,8 +41,7 @@ final class LogEnds {
     }
 
     /** Returns the log end offsets of the partitions whose replicas are all in sync and respond. */
-    Map<TopicPartition, Long> ofHealthyPartitions(Set<TopicPartition> partitions, Properties clientSettings)
-            throws Exception {
+    Map<TopicPartition, Long> ofHealthyPartitions(Set<TopicPartition> partitions) throws Exception {
         Map<TopicPartition, List<Node>> replicas = new HashMap<>();
         try {
             requireQuorum();
@@ -56,7 +56,7 @@ final class LogEnds {
         } catch (ExecutionException | ApiException | Contact.Unreachable notAnswered) {
             return Map.of();
         }
-        return ReplicaEnds.fetch(replicas, clientSettings, responseTimeoutMs());
+        return ReplicaEnds.fetch(replicas, clients, responseTimeoutMs());
     }
 
     /** Takes the first look, when nothing has moved for a while; another one if something has since. */
@@ -107,8 +107,7 @@ final class LogEnds {
 
     /** Asks the quorum: without it, the ISRs are what they were when it was lost. */
     private void requireQuorum() throws Exception {
-        DescribeMetadataQuorumOptions soon = new DescribeMetadataQuorumOptions().timeoutMs(responseTimeoutMs());
-        admin.describeMetadataQuorum(soon).quorumInfo().get();
+        QuorumQuery.describe(admin, responseTimeoutMs());
     }
 
     private int responseTimeoutMs() throws InterruptedException {

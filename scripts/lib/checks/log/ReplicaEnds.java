@@ -1,20 +1,21 @@
 package scripts.lib.checks.log;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.NodeClient;
 
 /**
  * Asks every replica for its log end offset. Unlike the high watermark, that offset includes the records that aren't
@@ -25,28 +26,29 @@ final class ReplicaEnds {
     private ReplicaEnds() {}
 
     /** Returns the highest log end offset of each partition, and omits a partition if one of its replicas is silent. */
-    static Map<TopicPartition, Long> fetch(
-            Map<TopicPartition, List<Node>> replicas, Properties clientSettings, int timeoutMs) {
+    static Map<TopicPartition, Long> fetch(Map<TopicPartition, List<Node>> replicas, Clients clients, int timeoutMs)
+            throws InterruptedException {
         Map<Node, List<TopicPartition>> partitionsByNode = new HashMap<>();
         replicas.forEach((partition, nodes) -> nodes.forEach(node ->
                 partitionsByNode.computeIfAbsent(node, key -> new ArrayList<>()).add(partition)));
 
         Map<TopicPartition, Long> highest = new HashMap<>();
         Set<TopicPartition> unknown = new HashSet<>();
-        partitionsByNode.forEach((node, partitions) -> {
-            Map<TopicPartition, Long> ends = ask(node, partitions, clientSettings, timeoutMs);
+        for (Map.Entry<Node, List<TopicPartition>> node : partitionsByNode.entrySet()) {
+            List<TopicPartition> partitions = node.getValue();
+            Map<TopicPartition, Long> ends = ask(node.getKey(), partitions, clients, timeoutMs);
             ends.forEach((partition, end) -> highest.merge(partition, end, Math::max));
             partitions.stream()
                     .filter(partition -> !ends.containsKey(partition))
                     .forEach(unknown::add);
-        });
+        }
 
         highest.keySet().removeAll(unknown);
         return highest;
     }
 
     private static Map<TopicPartition, Long> ask(
-            Node node, List<TopicPartition> partitions, Properties clientSettings, int timeoutMs) {
+            Node node, List<TopicPartition> partitions, Clients clients, int timeoutMs) throws InterruptedException {
         Map<TopicPartition, ListOffsetsPartition> wanted = new HashMap<>();
         for (TopicPartition partition : partitions) {
             wanted.put(
@@ -62,15 +64,15 @@ final class ReplicaEnds {
                 .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(wanted));
 
         Map<TopicPartition, Long> ends = new HashMap<>();
-        try (NodeConnection connection = new NodeConnection(node, clientSettings, "kraft-lab-check", timeoutMs)) {
-            for (var topic : ((ListOffsetsResponse) connection.ask(request)).topics()) {
+        try (NodeClient client = new NodeClient(clients, node)) {
+            for (var topic : ((ListOffsetsResponse) client.send(request, timeoutMs)).topics()) {
                 for (var partition : topic.partitions()) {
                     if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
                         ends.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
                     }
                 }
             }
-        } catch (IOException silent) {
+        } catch (NodeClient.Failure | UnsupportedVersionException silent) {
             return Map.of();
         }
         return ends;

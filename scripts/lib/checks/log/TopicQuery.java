@@ -10,6 +10,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.KafkaSettings;
 
 /** Asks the cluster about a topic: its partitions, their offsets, whether it is compacted. */
@@ -36,13 +37,13 @@ public final class TopicQuery {
     }
 
     /** Throws an Exit that names those of the topics that do not exist. */
-    public static void requireAll(Cli.Common common, Collection<String> topics) throws Exception {
-        try (Admin admin = common.admin()) {
+    public static void requireAll(ClusterConnection connection, Collection<String> topics) throws Exception {
+        try (Admin admin = connection.admin()) {
             List<String> unknown = unknown(admin, topics);
             if (!unknown.isEmpty()) {
                 throw new Cli.Exit(
                         Cli.INCOMPLETE,
-                        "The cluster at " + common.options.bootstrapServer + " has no topic named "
+                        "The cluster at " + connection.addresses() + " has no topic named "
                                 + Cli.printable(String.join(" or ", unknown))
                                 + ", so nothing could be checked. Specify existing topics with --topic.");
             }
@@ -66,13 +67,13 @@ public final class TopicQuery {
     }
 
     /** Returns the partitions. Throws an Exit if there is no such topic, or not that one any more. */
-    public Set<TopicPartition> require(Cli.Common common) throws Exception {
+    public Set<TopicPartition> require(ClusterConnection connection) throws Exception {
         try {
             return describe(new DescribeTopicsOptions()).keySet();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof InvalidTopicException
                     || e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw nothingToCheck("does not exist at " + common.options.bootstrapServer);
+                throw nothingToCheck("does not exist at " + connection.addresses());
             }
             throw e;
         }

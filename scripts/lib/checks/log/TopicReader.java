@@ -7,6 +7,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InterruptException;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
 
@@ -18,10 +19,10 @@ public final class TopicReader {
      * Reads until each partition has passed its highest offset and the end that it has now, or nothing moves for
      * --timeout, or Ctrl-C. What was not reached is in log.incomplete.
      */
-    public static void read(Cli.Common common, LogCheck log) throws Exception {
-        log.screen = Terminal.on(common.err);
-        try (Admin admin = common.admin()) {
-            read(new ClusterTopic(common, admin, log.topic, log.topicId), log);
+    public static void read(CheckContext context, LogCheck log) throws Exception {
+        log.screen = Terminal.on(context.notices().err());
+        try (Admin admin = context.connection().admin()) {
+            read(new ClusterTopic(context, admin, log.topic, log.topicId), log);
         } catch (InterruptedException | InterruptException e) {
             Thread.interrupted();
             log.interrupt();
@@ -31,11 +32,11 @@ public final class TopicReader {
     }
 
     /** Marks the check as incomplete if its topic is missing or forbidden, so that other topics are still checked. */
-    public static void readTolerantly(Cli.Common common, LogCheck check) throws Exception {
+    public static void readTolerantly(CheckContext context, LogCheck check) throws Exception {
         try {
-            read(common, check);
+            read(context, check);
         } catch (Exception e) {
-            Cli.Exit exit = common.exit(e);
+            Cli.Exit exit = context.connection().exit(e);
             if (exit.code != Cli.INCOMPLETE && !isAccessDenied(e)) {
                 throw e;
             }

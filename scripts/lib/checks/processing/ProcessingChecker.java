@@ -11,11 +11,11 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.ProcessingMode;
-import scripts.lib.core.cli.Cli;
 
 /** Compares a topic with what a group processed and committed of it, by the definitions of docs/reference/checks.md. */
 public final class ProcessingChecker extends LogCheck {
@@ -64,16 +64,16 @@ public final class ProcessingChecker extends LogCheck {
         return byGroup.values();
     }
 
-    /** Reads the ledgers of a group and its topics, and emits the verdict. */
-    public static ProcessingVerdict check(Cli.Common common, List<File> files) throws Exception {
+    /** Reads the ledgers of a group and its topics, and returns the verdict. */
+    public static ProcessingVerdict check(CheckContext context, List<File> files) throws Exception {
         GroupLedger.Head head = GroupLedger.headOf(files.get(0));
         // First the offsets, then the ledger: a group that still works notes what it processed before it commits.
         Map<TopicPartition, Long> committed;
         Map<TopicPartition, Integer> epochs;
         TopicQuery topic;
-        try (Admin admin = common.admin()) {
+        try (Admin admin = context.connection().admin()) {
             topic = new TopicQuery(admin, head.topic());
-            topic.require(common);
+            topic.require(context.connection());
             committed = offsets(admin, head);
             epochs = epochs(admin, head, committed);
         }
@@ -81,22 +81,21 @@ public final class ProcessingChecker extends LogCheck {
         OutputLog output = null;
         if (head.mode().hasOutput()) {
             output = new OutputLog(ledger);
-            TopicReader.read(common, output);
+            TopicReader.read(context, output);
         }
         ProcessingChecker checker = new ProcessingChecker(ledger, committed, output);
         checker.topicId = topic.id();
         checker.committedIn(epochs);
         if (output == null || !output.interrupted) {
-            try (Admin admin = common.admin()) {
+            try (Admin admin = context.connection().admin()) {
                 boolean compacted =
                         new TopicQuery(admin, head.topic()).isCompacted().orElse(true);
                 checker.later(offsets(admin, head), compacted);
             }
-            TopicReader.read(common, checker);
+            TopicReader.read(context, checker);
         }
         ProcessingVerdict verdict = checker.verdict();
-        common.emit("processing-verdict", verdict.fields().toArray());
-        return verdict;
+        return context.conclude(verdict);
     }
 
     private static Map<TopicPartition, Long> offsets(Admin admin, GroupLedger.Head head) throws Exception {

@@ -1,8 +1,14 @@
 package scripts.lib.checks.processing;
 
 import java.util.*;
+import java.util.List;
+import java.util.Map;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -21,19 +27,14 @@ public record ProcessingVerdict(
     public record Counts(long committed, long processed, long behind) {}
 
     @Override
-    public EventFields fields() {
-        return new EventFields()
-                .with("verdict", verdict())
-                .with("group", head.group())
-                .with("topic", head.topic())
-                .with("mode", head.mode().toString())
-                .with("members", members)
-                .with("committed", counts.committed)
-                .with("processed", counts.processed)
-                .with("behind", counts.behind)
-                .withCounts(outcome.findings().counts(), ProcessingAnomaly::field)
-                .with("incomplete", incomplete())
-                .with("examples", outcome.findings().examples());
+    public CheckResult checkResult() {
+        var subject =
+                new CheckResult.Subject(head.topic(), head.group(), head.mode().toString(), members);
+        Map<Count, Long> figures = Map.of(
+                Count.COMMITTED, counts.committed,
+                Count.PROCESSED, counts.processed,
+                Count.BEHIND, counts.behind);
+        return outcome.toResult(Check.PROCESSING, subject, figures);
     }
 
     @Override
@@ -51,7 +52,7 @@ public record ProcessingVerdict(
     public String headline() {
         String group = "group " + head.group();
         String records = Quantity.of(counts.committed, "committed record") + " of " + head.topic();
-        if (outcome.result() == Verdict.Result.PASS && !hasFindings() && counts.committed > 1) {
+        if (outcome.result() == Result.PASS && !hasFindings() && counts.committed > 1) {
             return group + " processed all " + records + (head.isShareGroup() ? " once" : ", once and in order");
         }
 

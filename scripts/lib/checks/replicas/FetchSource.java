@@ -3,23 +3,20 @@ package scripts.lib.checks.replicas;
 import java.io.IOException;
 import java.util.*;
 import org.apache.kafka.common.Node;
-import scripts.lib.checks.log.NodeConnection;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 
 /**
  * The nodes themselves, each asked for its own replicas: for clusters of which the disks are elsewhere. Of the lab's
  * containers, the disks of those are read that the cluster has fenced.
  */
 final class FetchSource implements ReplicaSource {
-    private static final int TIMEOUT_MS = 30_000;
-
-    private final Cli.Common common;
-    private final Map<Integer, NodeConnection> connections = new HashMap<>();
+    private final ClusterConnection connection;
+    private final Map<Integer, ReplicaBroker> connections = new HashMap<>();
 
     private final ContainerDisks disks;
 
-    FetchSource(Cli.Common common, String clusterId) throws IOException {
-        this.common = common;
+    FetchSource(ClusterConnection connection, String clusterId) throws IOException {
+        this.connection = connection;
         disks = new ContainerDisks(clusterId);
     }
 
@@ -31,7 +28,7 @@ final class FetchSource implements ReplicaSource {
             return disks.open(partition.task().partition(), node.id());
         }
         if (!connections.containsKey(node.id())) {
-            connections.put(node.id(), new NodeConnection(node, common.client(), "check-replicas", TIMEOUT_MS));
+            connections.put(node.id(), new ReplicaBroker(connection.clients(), node));
         }
         return Optional.of(new FetchedReplica(connections.get(node.id()), partition.range()));
     }
@@ -44,7 +41,7 @@ final class FetchSource implements ReplicaSource {
 
     @Override
     public void close() throws IOException {
-        connections.values().forEach(NodeConnection::close);
+        connections.values().forEach(ReplicaBroker::close);
         disks.close();
     }
 }

@@ -9,7 +9,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.record.internal.*;
 import org.apache.kafka.common.requests.*;
-import scripts.lib.checks.log.NodeConnection;
 
 /**
  * A replica as its node serves it to a consumer. Followers do that, too, up to the high watermark that they know
@@ -23,7 +22,7 @@ final class FetchedReplica implements ReplicaLog {
     /** What to fetch: from the first offset up to the high watermark. */
     record Range(TopicPartition partition, Uuid topic, long start, long end) {}
 
-    private final NodeConnection node;
+    private final ReplicaBroker node;
     private final Range range;
     private Iterator<? extends RecordBatch> batches = Collections.emptyIterator();
     private RecordBatch raw;
@@ -31,7 +30,7 @@ final class FetchedReplica implements ReplicaLog {
     private long read;
     private IOException failure;
 
-    FetchedReplica(NodeConnection node, Range range) {
+    FetchedReplica(ReplicaBroker node, Range range) {
         this.node = node;
         this.range = range;
         next = range.start;
@@ -70,7 +69,7 @@ final class FetchedReplica implements ReplicaLog {
         var data = new FetchRequest.PartitionData(range.topic, next, -1, MAX_BYTES, Optional.empty());
         var request = FetchRequest.Builder.forConsumer(
                 ApiKeys.FETCH.latestVersion(), MAX_WAIT_MS, 1, Map.of(range.partition, data));
-        FetchResponse response = (FetchResponse) node.ask(request);
+        FetchResponse response = node.fetch(request);
         FetchResponseData.PartitionData answer =
                 response.data().responses().get(0).partitions().get(0);
         Errors error = Errors.forCode(answer.errorCode());

@@ -5,42 +5,32 @@ import java.nio.file.*;
 import java.util.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.connection.ClusterConnection;
+import scripts.lib.core.util.Notices;
 
 /** Compares the replicas of topics, on the disks of the lab's own nodes, else as each node serves its own. */
 public class ReplicaCheck {
     private static final int MOST_TRIES = 5;
 
-    private final Cli.Common common;
+    private final ClusterConnection connection;
+    private final Notices notices;
     private final Collection<String> topics;
     private final Path dataDir;
     private final ReplicaVerdict verdict = new ReplicaVerdict();
     private ReplicaQuery query;
 
     /** @param topics none: all  @param dataDir of the lab's nodes, which may be another cluster's */
-    public ReplicaCheck(Cli.Common common, Collection<String> topics, Path dataDir) {
-        this.common = common;
+    public ReplicaCheck(ClusterConnection connection, Notices notices, Collection<String> topics, Path dataDir) {
+        this.connection = connection;
+        this.notices = notices;
         this.topics = topics;
         this.dataDir = dataDir;
     }
 
-    /** Compares all replicas, and emits each difference and the verdict. */
-    public ReplicaVerdict run() throws Exception {
-        return emit(compareAll(), common);
-    }
-
-    /** Emits each difference and then the verdict. */
-    public static ReplicaVerdict emit(ReplicaVerdict verdict, Cli.Common common) {
-        verdict.findings().forEach(finding -> common.emit("replica-difference", finding.fields()));
-        common.emit("replicas-verdict", verdict.fields());
-        return verdict;
-    }
-
-    /** Compares all replicas without emitting any event. */
     public ReplicaVerdict compareAll() throws Exception {
-        Terminal screen = Terminal.on(common.err);
-        try (Admin admin = common.admin();
+        Terminal screen = Terminal.on(notices.err());
+        try (Admin admin = connection.admin();
                 ReplicaSource source = source(admin)) {
             query = new ReplicaQuery(admin);
             List<ReplicaQuery.Partition> partitions = partitions();
@@ -64,8 +54,9 @@ public class ReplicaCheck {
         String cluster = admin.describeCluster().clusterId().get();
         DiskSource disks = new DiskSource(dataDir.toAbsolutePath().normalize(), cluster);
         if (!disks.isEmpty()) return disks;
-        common.say("The cluster's data directories weren't found locally, so each replica is fetched from its broker.");
-        return new FetchSource(common, cluster);
+        notices.say(
+                "The cluster's data directories weren't found locally, so each replica is fetched from its broker.");
+        return new FetchSource(connection, cluster);
     }
 
     private void compare(ReplicaQuery.Partition partition, ReplicaSource source) throws Exception {

@@ -50,7 +50,7 @@ public record ReplicaFinding(String partition, int node, Kind kind, long offset,
     }
 
     /** Returns the fields of the event {@code replica-difference}. */
-    Object[] fields() {
+    public Object[] fields() {
         return new Object[] {
             "partition", partition, "node", node, "kind", kind.toString(), "offset", offset, "place", place
         };

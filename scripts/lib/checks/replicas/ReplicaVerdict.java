@@ -1,10 +1,16 @@
 package scripts.lib.checks.replicas;
 
 import java.util.*;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.ShortVerdict;
-import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 
 /** What comparing the replicas has found. */
@@ -54,8 +60,8 @@ public final class ReplicaVerdict {
         return findings.stream().anyMatch(finding -> finding.kind().isDamage());
     }
 
-    private Verdict.Result result() {
-        return Verdict.Result.of(isDamaged(), findings.isEmpty() && unknown == 0 && replicas > 0);
+    private Result result() {
+        return Result.of(isDamaged(), findings.isEmpty() && unknown == 0 && replicas > 0);
     }
 
     public String verdict() {
@@ -66,15 +72,20 @@ public final class ReplicaVerdict {
         return result().exitCode;
     }
 
-    Object[] fields() {
-        return new Object[] {
-            "verdict", verdict(), "replicas", replicas, "same", same, "partitions", partitions, "bytes", bytes
-        };
+    public CheckResult checkResult() {
+        Map<Count, Long> counts = Map.of(
+                Count.REPLICAS, (long) replicas,
+                Count.SAME, (long) same,
+                Count.PARTITIONS, (long) partitions,
+                Count.BYTES, bytes);
+        var subject = CheckResult.Subject.ofTopic("", List.of());
+        return new CheckResult(
+                Check.REPLICAS, result(), subject, counts, Map.of(), Set.of(), List.of(), Optional.empty());
     }
 
     /** Adds whether all replicas are the same. */
     public void addTo(JUnitReport junit) {
-        if (result() == Verdict.Result.INCOMPLETE) junit.addError(QUESTION, sentence());
+        if (result() == Result.INCOMPLETE) junit.addError(QUESTION, sentence());
         else junit.addResult(QUESTION, isDamaged() ? sentence() : null);
     }
 

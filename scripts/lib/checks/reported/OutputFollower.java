@@ -39,7 +39,7 @@ public final class OutputFollower {
     }
 
     /** Follows the program's stdout and stderr, and copies them to the given streams. */
-    void followOutput(Process program, OutputStream out, OutputStream err) {
+    public void followOutput(Process program, OutputStream out, OutputStream err) {
         followStream("the program's stdout", new ProcessStream(program, program.getInputStream()), out);
         followStream("the program's stderr", new ProcessStream(program, program.getErrorStream()), err);
     }

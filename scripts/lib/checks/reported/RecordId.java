@@ -130,7 +130,7 @@ public record RecordId(Pattern valuePattern, String header) {
     }
 
     /** Returns the option that selects this ID, or null for the default. */
-    String optionName() {
+    public String optionName() {
         if (header != null) {
             return "--id-in-header";
         }

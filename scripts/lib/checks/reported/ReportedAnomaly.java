@@ -1,5 +1,6 @@
 package scripts.lib.checks.reported;
 
+import java.util.Set;
 import scripts.lib.checks.verdict.Findings;
 
 /** Mismatches between the records that a program reports and the log. See docs/reference/checks.md for definitions. */
@@ -28,6 +29,12 @@ public enum ReportedAnomaly implements Findings.Kind {
             "saidProcessedTwice",
             "said to be processed more than once",
             "{line reports|lines report} an ID that was already processed");
+
+    /** These always fail a conclusive check. */
+    public static final Set<ReportedAnomaly> MISSING = Set.of(NOT_STORED, NOT_PROCESSED);
+
+    /** These fail a check only if the program claims exactly-once. */
+    public static final Set<ReportedAnomaly> REPEATED = Set.of(MORE_OFTEN, PROCESSED_TWICE);
 
     private final Findings.Name name;
 

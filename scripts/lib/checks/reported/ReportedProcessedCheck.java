@@ -15,9 +15,10 @@ import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.OffsetRanges;
 
@@ -58,45 +59,40 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     /**
-     * Emits a verdict for each group and topic.
+     * Returns a verdict for each group and topic.
      *
      * @param whyLinesMayBeLost why the program's output may be incomplete, or null if it is known to be complete
      */
     public static List<ReportedVerdict> run(
-            Cli.Common common,
+            CheckContext context,
             ReportedRecords reported,
             RecordId recordId,
             List<CommittedOffsets> allCommits,
             String whyLinesMayBeLost)
             throws Exception {
-        Reader reader = check -> TopicReader.readTolerantly(common, check);
+        Reader reader = check -> TopicReader.readTolerantly(context, check);
         List<ReportedVerdict> verdicts = check(allCommits, reported, recordId, whyLinesMayBeLost, reader);
-        verdicts.forEach(verdict -> emit(common, verdict));
+        verdicts.forEach(context::conclude);
         return verdicts;
     }
 
-    /** Emits the verdict for a program that didn't commit any offset. */
-    public static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) {
+    /** Returns the verdict for a program that didn't commit any offset. */
+    public static ReportedVerdict reportNoCommits(CheckContext context, ReportedRecords reported) {
         String reason = "no group committed an offset, so --processed had nothing to compare";
-        return emit(common, inconclusive(reported.count(), reason));
+        return context.conclude(inconclusive(reported.count(), reason));
     }
 
-    /** Emits the verdict for a program that claims exactly-once, but neither writes to Kafka nor reports its work. */
-    public static ReportedVerdict reportNoEvidenceOfDuplicates(Cli.Common common) {
+    /** Returns the verdict for a program that claims exactly-once, but neither writes to Kafka nor reports its work. */
+    public static ReportedVerdict reportNoEvidenceOfDuplicates(CheckContext context) {
         String reason = "the proxy can't see whether a record was processed twice, so --guarantee exactly-once needs"
                 + " --processed";
-        return emit(common, inconclusive(0, reason));
+        return context.conclude(inconclusive(0, reason));
     }
 
     private static ReportedVerdict inconclusive(long reportedCount, String reason) {
         Verdict.Outcome<ReportedAnomaly> outcome =
-                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, newFindings(), Set.of(), List.of(reason), false);
+                new Verdict.Outcome<>(Result.INCOMPLETE, newFindings(), Set.of(), List.of(reason), false);
         return new ReportedVerdict(outcome, "", "", reportedCount);
-    }
-
-    private static ReportedVerdict emit(Cli.Common common, ReportedVerdict verdict) {
-        common.emit("said-verdict", verdict.fields().toArray());
-        return verdict;
     }
 
     static List<ReportedVerdict> check(

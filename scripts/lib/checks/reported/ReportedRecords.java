@@ -47,7 +47,7 @@ public final class ReportedRecords {
     public Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
 
     /** The group whose consumers print the matching lines, if the user has named one. */
-    Optional<String> group = Optional.empty();
+    public Optional<String> group = Optional.empty();
 
     private final String option;
     private final Pattern pattern;
@@ -69,7 +69,7 @@ public final class ReportedRecords {
         this.pattern = pattern;
     }
 
-    static void requireCapturingGroup(String option, Pattern pattern) {
+    public static void requireCapturingGroup(String option, Pattern pattern) {
         Cli.require(
                 pattern.matcher("").groupCount() > 0,
                 "The " + option + " pattern '" + pattern + "' has no capturing group. Put parentheses"

@@ -14,9 +14,10 @@ import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.cli.Cli;
 
 /**
  * Checks that the topics contain every record that a program reported as stored.
@@ -67,15 +68,15 @@ public final class ReportedStoredCheck {
         this.reader = reader;
     }
 
-    /** Emits the verdict for topics that can't have been recreated since the start offsets were fetched. */
+    /** Returns the verdict for topics that can't have been recreated since the start offsets were fetched. */
     public static ReportedVerdict run(
-            Cli.Common common,
+            CheckContext context,
             ReportedRecords reported,
             RecordId recordId,
             Set<String> topics,
             Map<TopicPartition, Long> startOffsets)
             throws Exception {
-        return run(common, reported, recordId, topics, new EndOffsets(startOffsets, Map.of()));
+        return run(context, reported, recordId, topics, new EndOffsets(startOffsets, Map.of()));
     }
 
     /**
@@ -84,19 +85,22 @@ public final class ReportedStoredCheck {
      * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
      */
     public static ReportedVerdict run(
-            Cli.Common common, ReportedRecords reported, RecordId recordId, Set<String> topics, EndOffsets startOffsets)
+            CheckContext context,
+            ReportedRecords reported,
+            RecordId recordId,
+            Set<String> topics,
+            EndOffsets startOffsets)
             throws Exception {
-        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(common, check);
+        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(context, check);
         ReportedVerdict verdict = new ReportedStoredCheck(reported, recordId, startOffsets, reader).check(topics);
-        common.emit("said-verdict", verdict.fields().toArray());
-        return verdict;
+        return context.conclude(verdict);
     }
 
     /** Checks a topic that was empty at the start and that only the program wrote to. It doesn't emit the verdict. */
     public static ReportedVerdict run(
-            Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, RecordIdListener listener)
+            CheckContext context, ReportedRecords reported, RecordId recordId, String topic, RecordIdListener listener)
             throws Exception {
-        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(common, check);
+        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(context, check);
         EndOffsets emptyTopic = new EndOffsets(Map.of(), Map.of());
         ReportedStoredCheck stored = new ReportedStoredCheck(reported, recordId, emptyTopic, reader);
         stored.listener = listener;
@@ -259,7 +263,7 @@ public final class ReportedStoredCheck {
         boolean failsOnCopies = reported.guarantee.forbidsDuplicates() && hasDuplicate && doubts.isEmpty();
         Set<ReportedAnomaly> failed = findings.found(kind -> isConclusive
                 && (kind == ReportedAnomaly.NOT_STORED || (failsOnCopies && kind == ReportedAnomaly.MORE_OFTEN)));
-        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isConclusive && doubts.isEmpty());
+        Result result = Result.of(!failed.isEmpty(), isConclusive && doubts.isEmpty());
         incompleteReasons.addAll(doubts);
 
         Verdict.Outcome<ReportedAnomaly> outcome =

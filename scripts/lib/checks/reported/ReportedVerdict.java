@@ -1,9 +1,15 @@
 package scripts.lib.checks.reported;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -17,18 +23,22 @@ import scripts.lib.core.events.EventFields;
 public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String topic, String group, long reportedCount)
         implements Verdict<ReportedAnomaly> {
     @Override
-    public EventFields fields() {
-        EventFields fields = new EventFields().with("verdict", verdict()).with("topic", topic);
-        if (group != null) {
-            fields.with("group", group);
+    public CheckResult checkResult() {
+        var subject = new CheckResult.Subject(topic, group == null ? "" : group, "", List.of());
+        CheckResult result = outcome.toResult(Check.REPORTED, subject, Map.of(Count.REPORTED, reportedCount));
+
+        // If records are missing, the event doesn't store whether the repeats would have failed the check too.
+        Set<ReportedAnomaly> failed = new HashSet<>(outcome.failed());
+        if (!hasOnlyDuplicates()) {
+            failed.removeAll(ReportedAnomaly.REPEATED);
         }
-        if (outcome.result() == Result.FAIL && !incomplete().isEmpty()) {
-            fields.with("onlyDuplicates", hasOnlyDuplicates());
-        }
-        return fields.with("said", reportedCount)
-                .withCounts(outcome.findings().counts(), ReportedAnomaly::field)
-                .with("incomplete", incomplete())
-                .with("examples", outcome.findings().examples());
+        return result.withFailed(failed);
+    }
+
+    /** A check of processed records has the dot even if it has found no group. */
+    @Override
+    public String groupSuffix() {
+        return group == null ? "" : "." + group;
     }
 
     @Override

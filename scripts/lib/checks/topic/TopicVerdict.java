@@ -1,6 +1,11 @@
 package scripts.lib.checks.topic;
 
 import java.util.*;
+import java.util.List;
+import java.util.Map;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Quantity;
@@ -22,7 +27,7 @@ public record TopicVerdict(
      * @param aborted those of aborted transactions
      * @param open those of open transactions
      */
-    record Counts(long read, long numbered, long withoutKey, long aborted, long open) {}
+    public record Counts(long read, long numbered, long withoutKey, long aborted, long open) {}
 
     /** Returns what a check asks of topics, for a build server. */
     public static List<JUnitReport.TestCase> questions(String check, Collection<String> topics) {
@@ -34,7 +39,7 @@ public record TopicVerdict(
     }
 
     /** What check-topic finds, in the order in which it is printed; docs/reference/checks.md defines each kind. */
-    enum Finding implements Findings.Kind {
+    public enum Finding implements Findings.Kind {
         DUPLICATE("duplicates", "an identity a second time", "{record is a duplicate|records are duplicates}"),
         REORDERED("reordered", "a number after a later one", "{record is|records are} out of order"),
         EPOCH(
@@ -64,7 +69,7 @@ public record TopicVerdict(
         }
 
         /** Returns whether it cannot be right. */
-        boolean isProved() {
+        public boolean isProved() {
             return this == DUPLICATE || this == REORDERED || this == EPOCH;
         }
 
@@ -75,20 +80,14 @@ public record TopicVerdict(
     }
 
     @Override
-    public EventFields fields() {
-        return new EventFields()
-                .with("verdict", verdict())
-                .with("topic", topic)
-                .with("read", counts.read)
-                .with("numbered", counts.numbered)
-                .with("withoutKey", counts.withoutKey)
-                .with("compacted", compacted)
-                .with("aborted", counts.aborted)
-                .with("open", counts.open)
-                .withCounts(outcome.findings().counts(), Finding::field)
-                .with("incomplete", incomplete())
-                .with("partitions", outcome.findings().partitions())
-                .with("examples", outcome.findings().examples());
+    public CheckResult checkResult() {
+        Map<Count, Long> figures = Map.of(
+                Count.READ, counts.read,
+                Count.NUMBERED, counts.numbered,
+                Count.WITHOUT_KEY, counts.withoutKey,
+                Count.ABORTED, counts.aborted,
+                Count.OPEN, counts.open);
+        return outcome.toResult(Check.TOPIC, CheckResult.Subject.ofTopic(topic, List.of()), figures);
     }
 
     @Override

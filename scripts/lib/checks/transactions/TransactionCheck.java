@@ -18,7 +18,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.transactions.RecordedTransaction.Batch;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Contact;
@@ -35,8 +37,8 @@ public final class TransactionCheck {
     private TransactionCheck() {}
 
     /** Emits and returns the verdict. There is none if the ledgers have no transactions in the selected topics. */
-    public static Optional<TransactionVerdict> run(Cli.Common common, List<File> ledgers, Predicate<String> isSelected)
-            throws Exception {
+    public static Optional<TransactionVerdict> run(
+            CheckContext context, List<File> ledgers, Predicate<String> isSelected) throws Exception {
         TransactionCheck check = new TransactionCheck();
         for (File ledger : ledgers) {
             check.transactions.addAll(RecordedTransaction.readAll(ledger, isSelected, check.incomplete));
@@ -45,18 +47,18 @@ public final class TransactionCheck {
             return Optional.empty();
         }
 
-        TransactionVerdict verdict = check.verdict(common);
-        common.emit("transaction-verdict", verdict.fields().toArray());
+        TransactionVerdict verdict = check.verdict(context);
+        context.conclude(verdict);
         return Optional.of(verdict);
     }
 
-    private TransactionVerdict verdict(Cli.Common common) throws Exception {
+    private TransactionVerdict verdict(CheckContext context) throws Exception {
         transactions.stream()
                 .flatMap(transaction -> transaction.topics().stream())
                 .forEach(topic -> logsByTopic.computeIfAbsent(topic, name -> new BatchVisibility(name, transactions)));
         for (BatchVisibility log : logsByTopic.values()) {
             if (!isInterrupted) {
-                TopicReader.readTolerantly(common, log);
+                TopicReader.readTolerantly(context, log);
                 log.incomplete.forEach(reason -> incomplete.add(log.topic + ": " + reason));
                 isInterrupted = log.interrupted;
             }
@@ -64,11 +66,11 @@ public final class TransactionCheck {
 
         transactions.forEach(this::checkAtomicity);
         if (!isInterrupted) {
-            findHanging(common);
+            findHanging(context);
         }
 
         Set<TransactionAnomaly> failed = findings.found(anomaly -> true);
-        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), incomplete.isEmpty());
+        Result result = Result.of(!failed.isEmpty(), incomplete.isEmpty());
         return new TransactionVerdict(
                 new Verdict.Outcome<>(result, findings, failed, List.copyOf(incomplete), isInterrupted),
                 List.copyOf(logsByTopic.keySet()),
@@ -98,7 +100,7 @@ public final class TransactionCheck {
                 .findFirst();
     }
 
-    private void findHanging(Cli.Common common) throws InterruptedException {
+    private void findHanging(CheckContext context) throws InterruptedException {
         Set<TopicPartition> blocked = new HashSet<>();
         logsByTopic.values().forEach(log -> blocked.addAll(log.blockedPartitions));
         if (blocked.isEmpty()) {
@@ -108,7 +110,7 @@ public final class TransactionCheck {
         Map<Long, String> transactionalIds = new HashMap<>();
         transactions.forEach(
                 transaction -> transactionalIds.put(transaction.producerId(), transaction.transactionalId()));
-        try (Admin admin = common.admin()) {
+        try (Admin admin = context.connection().admin()) {
             for (var hanging : new HangingTransactions(admin, transactionalIds).findIn(blocked)) {
                 add(TransactionAnomaly.HANGING, hanging.transactionalId(), hanging.partition(), hanging.firstOffset());
             }

@@ -4,9 +4,14 @@ package scripts.lib.checks.transactions;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
+import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -21,15 +26,9 @@ public record TransactionVerdict(
     private static final Messages ENGLISH = Messages.of("en", MESSAGES);
 
     @Override
-    public EventFields fields() {
-        return new EventFields()
-                .with("verdict", verdict())
-                .with("topics", topics)
-                .with("transactions", transactions)
-                .with("committed", committed)
-                .withCounts(outcome.findings().counts(), TransactionAnomaly::field)
-                .with("incomplete", incomplete())
-                .with("examples", outcome.findings().examples());
+    public CheckResult checkResult() {
+        Map<Count, Long> counts = Map.of(Count.TRANSACTIONS, transactions, Count.COMMITTED, committed);
+        return outcome.toResult(Check.TRANSACTIONS, CheckResult.Subject.ofTopic("", topics), counts);
     }
 
     @Override
@@ -45,7 +44,7 @@ public record TransactionVerdict(
 
     @Override
     public String headline() {
-        return outcome.result() == Verdict.Result.FAIL
+        return outcome.result() == Result.FAIL
                 ? describeFailure(ENGLISH) + " in " + String.join(", ", topics)
                 : describeScope();
     }

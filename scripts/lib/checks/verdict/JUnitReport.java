@@ -19,30 +19,19 @@ import java.util.stream.Collectors;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.os.OwnFiles;
 
-/** Implements --junit, which writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */
-public final class JUnitReport {
+/** Writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */
+public class JUnitReport {
     private static final String XML_PREFIX = "<?xml";
 
     /** The name of the test case that every check has. It passes unless the check is incomplete. */
     public static final String COMPLETENESS_TEST = "the check is conclusive";
 
-    @HelpLayout.Group("Output options")
-    @Option(
-            names = "--junit",
-            paramLabel = "FILE",
-            description = "Write the verdict to this file as JUnit XML, which CI servers can display.")
-    Path file;
-
-    @Spec(Spec.Target.MIXEE)
-    CommandSpec command;
+    /** This is null if no report is wanted. */
+    protected Path file;
 
     /** The JUnit statuses, from best to worst. */
     private enum Status {
@@ -183,10 +172,7 @@ public final class JUnitReport {
 
     /** Adds a verdict under a class name that consists of the check, the topic and the group, if there is one. */
     public void add(String check, Verdict<?> verdict) {
-        Map<String, Object> fields = verdict.fields().asMap();
-        String topic = String.valueOf(fields.getOrDefault("topic", verdict.subject()));
-        String groupSuffix = fields.containsKey("group") ? "." + fields.get("group") : "";
-        addAs(classNameFor(check, topic) + groupSuffix, verdict);
+        addAs(classNameFor(check, verdict.subject()) + verdict.groupSuffix(), verdict);
     }
 
     /** Adds one result for each kind of anomaly, and one for the completeness of the check. */
@@ -199,7 +185,7 @@ public final class JUnitReport {
             mergeResult(new TestCase(className, kind.words()), count == 0 ? Status.PASSED : statusIfFound, message);
         });
 
-        boolean isComplete = verdict.incomplete().isEmpty() && verdict.outcome().result() != Verdict.Result.INCOMPLETE;
+        boolean isComplete = verdict.incomplete().isEmpty() && verdict.outcome().result() != Result.INCOMPLETE;
         Status completeness = isComplete ? Status.PASSED : Status.ERROR;
         mergeResult(new TestCase(className, COMPLETENESS_TEST), completeness, verdict.sentence());
     }
@@ -256,7 +242,7 @@ public final class JUnitReport {
         } catch (IOException e) {
             // The witness proxy writes the report after each of its checks.
             if (!hasWriteFailed) {
-                command.commandLine().getErr().println(Cli.printable(Failures.notWritten("--junit " + file, e)));
+                warn(Cli.printable(Failures.notWritten("--junit " + file, e)));
             }
             hasWriteFailed = true;
         }
@@ -294,10 +280,16 @@ public final class JUnitReport {
         return String.format(Locale.ROOT, "%.3f", duration.toMillis() / 1e3);
     }
 
-    /** The text is masked with the secrets of the command that has this option. */
+    /** A command shows the warning to its user. In any case, {@link #exitCode} reveals the failure. */
+    protected void warn(String warning) {}
+
+    /** A command hides its secrets. */
+    protected String mask(String text) {
+        return text;
+    }
+
     private String printableLines(String text) {
-        String masked = command == null ? text : Cli.secretsOf(command).hideInOwnText(text);
-        return masked.lines().map(Cli::printable).collect(Collectors.joining("\n"));
+        return mask(text).lines().map(Cli::printable).collect(Collectors.joining("\n"));
     }
 
     private long count(Status status) {

@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.checks.verdict.Verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 
@@ -38,7 +37,7 @@ public final class OverallVerdict {
     }
 
     /** Returns true if there is something to say besides the verdicts. */
-    boolean hasRemarks() {
+    public boolean hasRemarks() {
         return !doubts.isEmpty() || !unchecked.isEmpty() || !programFailure.isEmpty();
     }
 

@@ -13,7 +13,7 @@ import scripts.lib.core.cli.TerminalWidth;
  * @param headline the sentence after the result, without a period
  * @param details one line for each finding, reason or piece of advice
  */
-public record ShortVerdict(Verdict.Result result, String headline, List<String> details) {
+public record ShortVerdict(Result result, String headline, List<String> details) {
     private static final int MAX_LISTED = 5;
 
     public static <K extends Enum<K> & Findings.Kind> ShortVerdict of(Verdict<K> verdict) {

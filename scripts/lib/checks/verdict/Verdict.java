@@ -1,11 +1,9 @@
 package scripts.lib.checks.verdict;
 
-import java.io.PrintWriter;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import scripts.lib.core.cli.Cli;
@@ -13,37 +11,10 @@ import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.EventFields;
 
-/** What a check says, in JSON and in words: what it found, what it covers, and why not everything is known. */
+/**
+ * What a check returns: its {@link CheckResult}, the evidence for that result, and the sentences that describe both.
+ */
 public interface Verdict<K extends Enum<K> & Findings.Kind> {
-    /** The result of a check, from the best to the worst. */
-    enum Result {
-        PASS(0),
-        INCOMPLETE(Cli.INCOMPLETE),
-        FAIL(Cli.ANOMALY);
-
-        public final int exitCode;
-
-        Result(int exitCode) {
-            this.exitCode = exitCode;
-        }
-
-        /** Returns the result of a check: what is proved wrong counts even if not everything was read. */
-        public static Result of(boolean fails, boolean complete) {
-            if (fails) return FAIL;
-            return complete ? PASS : INCOMPLETE;
-        }
-
-        /** Returns the result that a stored file names. */
-        public static Result ofWord(String word) {
-            return valueOf(word.toUpperCase(Locale.ROOT));
-        }
-
-        /** Returns the word for it in JSON. */
-        public String word() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     /**
      * What all checks come to.
      *
@@ -52,15 +23,33 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
      * @param interrupted whether Ctrl-C ended the check
      */
     record Outcome<K extends Enum<K> & Findings.Kind>(
-            Result result, Findings<K> findings, Set<K> failed, List<String> incomplete, boolean interrupted) {}
+            Result result, Findings<K> findings, Set<K> failed, List<String> incomplete, boolean interrupted) {
+        public CheckResult toResult(Check check, CheckResult.Subject subject, Map<Count, Long> counts) {
+            return new CheckResult(
+                    check,
+                    result,
+                    subject,
+                    counts,
+                    Map.copyOf(findings.counts()),
+                    Set.copyOf(failed),
+                    incomplete,
+                    Optional.empty());
+        }
+    }
 
     Outcome<K> outcome();
 
-    EventFields fields();
+    CheckResult checkResult();
 
-    /** Names what was checked in the JUnit report, if the verdict isn't about one topic. */
+    /** Names what was checked in the JUnit report. */
     default String subject() {
-        return "";
+        return checkResult().subject().topic();
+    }
+
+    /** Returns the text that follows the subject in the JUnit report. */
+    default String groupSuffix() {
+        String group = checkResult().subject().group();
+        return group.isEmpty() ? "" : "." + group;
     }
 
     /** Returns the tables that are printed before the sentence; those without rows are empty. */
@@ -99,12 +88,14 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         return "at offset " + example.get("offset") + " of partition " + example.get("partition");
     }
 
-    /** Prints the tables and the limits of the check. The result comes last, where scripts look for it. */
-    default void print(PrintWriter out, int width) {
-        tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
-        limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
+    /** Returns the tables, and the limits of the check. The result comes last, where scripts look for it. */
+    default List<String> longForm(int width) {
+        List<String> lines = new ArrayList<>(tables());
+        lines.removeIf(String::isEmpty);
+        limits().lines().forEach(line -> lines.add(TerminalWidth.wrap(line, width)));
         LastLine.of(outcome().result.name(), sentence(), mainClauses(), Optional.empty())
-                .forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
+                .forEach(line -> lines.add(TerminalWidth.wrap(Cli.printable(line), width)));
+        return lines;
     }
 
     /** Joins the opening of a sentence with the findings and the reasons why the check is incomplete. */
@@ -129,6 +120,15 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         return clauses;
     }
 
+    default Result result() {
+        return outcome().result;
+    }
+
+    default boolean hasFailed() {
+        return result() == Result.FAIL;
+    }
+
+    /** Returns the result as a word, which also selects a message. */
     default String verdict() {
         return outcome().result.word();
     }

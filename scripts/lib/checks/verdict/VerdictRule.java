@@ -10,10 +10,10 @@ import scripts.lib.core.cli.Cli;
  * evidence outweighs a program or an objective that failed while every check passed.
  */
 public final class VerdictRule {
-    private Verdict.Result worstCheck = Verdict.Result.PASS;
+    private Result worstCheck = Result.PASS;
     private int otherExitCode = Cli.OK;
 
-    public VerdictRule add(Verdict.Result result) {
+    public VerdictRule add(Result result) {
         worstCheck = Collections.max(List.of(worstCheck, result));
         return this;
     }
@@ -23,11 +23,11 @@ public final class VerdictRule {
     }
 
     public VerdictRule failIf(boolean hasAnomaly) {
-        return hasAnomaly ? add(Verdict.Result.FAIL) : this;
+        return hasAnomaly ? add(Result.FAIL) : this;
     }
 
     public VerdictRule doubtIf(boolean lacksEvidence) {
-        return lacksEvidence ? add(Verdict.Result.INCOMPLETE) : this;
+        return lacksEvidence ? add(Result.INCOMPLETE) : this;
     }
 
     /** Adds the exit code of something that isn't a check, such as the user's program. The first failure counts. */
@@ -36,11 +36,11 @@ public final class VerdictRule {
         return this;
     }
 
-    public Verdict.Result result() {
-        return worstCheck == Verdict.Result.PASS && otherExitCode != Cli.OK ? Verdict.Result.FAIL : worstCheck;
+    public Result result() {
+        return worstCheck == Result.PASS && otherExitCode != Cli.OK ? Result.FAIL : worstCheck;
     }
 
     public int exitCode() {
-        return worstCheck == Verdict.Result.PASS ? otherExitCode : worstCheck.exitCode;
+        return worstCheck == Result.PASS ? otherExitCode : worstCheck.exitCode;
     }
 }

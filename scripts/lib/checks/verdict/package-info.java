@@ -1,2 +1,2 @@
-/** The result types that all checks share, and the JUnit report. */
+/** The results that all checks share, the rule that combines them, and their last line and JUnit report. */
 package scripts.lib.checks.verdict;

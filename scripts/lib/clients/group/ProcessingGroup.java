@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.TopicPartition;
@@ -14,14 +13,17 @@ import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Reporter;
 
 /** A consumer group that processes a topic through failures: starts the members, and follows what they report. */
 public final class ProcessingGroup {
-    private final GroupOptions options;
-    private final Cli.Common common;
+    private final GroupSettings options;
+    private final ClusterConnection connection;
+    private final Reporter reporter;
     private static final long PRINT_NANOS = 100_000_000;
 
     private final CountDownLatch stopping = new CountDownLatch(1);
@@ -38,9 +40,10 @@ public final class ProcessingGroup {
     private int rebalances;
     private long printedNanos;
 
-    public ProcessingGroup(GroupOptions options, Cli.Common common) {
+    public ProcessingGroup(GroupSettings options, ClusterConnection connection, Reporter reporter) {
         this.options = options;
-        this.common = common;
+        this.connection = connection;
+        this.reporter = reporter;
     }
 
     /** Processes, and prints a summary. A member's process does so until its parent ends. Returns 130 after Ctrl-C. */
@@ -66,14 +69,10 @@ public final class ProcessingGroup {
     /** Processes until --duration, {@link #stop()}, an interrupt or the condition; then the members leave. */
     public Summary consume() throws Exception {
         requireValidOptions();
-        common.writer = events.withBackpressure(this::onSlowOutput);
-        Consumer<Map<String, Object>> listener = common.listener;
-        common.listener = event -> {
-            report(new Event(event));
-            listener.accept(event);
-        };
-        common.nameCluster(common.client());
-        try (Admin admin = common.admin()) {
+        reporter.writeEventsWith(events.withBackpressure(this::onSlowOutput));
+        reporter.observeEvents(event -> report(new Event(event)));
+        connection.nameCluster(connection.client());
+        try (Admin admin = connection.admin()) {
             offsets = new GroupOffsets(admin, options.group, options.topic, options.protocol == GroupProtocol.SHARE);
             begin(admin);
             try {
@@ -192,8 +191,8 @@ public final class ProcessingGroup {
         }
     }
 
-    private GroupOptions.Isolation isolation() {
-        return options.mode == ProcessingMode.EXACTLY_ONCE ? GroupOptions.Isolation.READ_COMMITTED : options.isolation;
+    private GroupSettings.Isolation isolation() {
+        return options.mode == ProcessingMode.EXACTLY_ONCE ? GroupSettings.Isolation.READ_COMMITTED : options.isolation;
     }
 
     // ---- Members ----
@@ -208,7 +207,7 @@ public final class ProcessingGroup {
     }
 
     private GroupMember newMember(String id) throws IOException {
-        var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(common.client("acks", "all")));
+        var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(connection.client("acks", "all")));
         var settings =
                 new GroupMember.Settings(options.topic, options.group, options.outputTopic, options.work, clients);
         GroupMember.Notes notes = new GroupMember.Notes(options.ledgerFile, this::emit);
@@ -227,7 +226,7 @@ public final class ProcessingGroup {
     }
 
     private Map<String, Object> consumerProperties() throws IOException {
-        Properties properties = common.client("group.id", options.group);
+        Properties properties = connection.client("group.id", options.group);
         options.protocol.removeForeign(properties);
         if (options.protocol != GroupProtocol.SHARE) {
             properties.put("group.protocol", options.protocol.toString());
@@ -241,13 +240,12 @@ public final class ProcessingGroup {
                     Math.max(1, Math.min(500, 1000 / options.work.toMillis())));
         }
         properties.putAll(ClientHints.parse(options.commandProperties));
-        ClientHints.checkSpelling(properties, common::sayOnce);
+        ClientHints.checkSpelling(properties, reporter::sayOnce);
         return Utils.propsToMap(properties);
     }
 
     private RunningMember startProcess(String id) throws IOException {
-        List<String> arguments =
-                new ArrayList<>(List.of("--member", id, "--json", "-b", common.options.bootstrapServer));
+        List<String> arguments = new ArrayList<>(List.of("--member", id, "--json", "-b", connection.addresses()));
         add(arguments, "--topic", options.topic);
         add(arguments, "--group", options.group);
         add(arguments, "--mode", options.mode);
@@ -256,7 +254,7 @@ public final class ProcessingGroup {
         add(arguments, "--output-topic", options.outputTopic);
         add(arguments, "--work", options.work.toMillis() + "ms");
         add(arguments, "--ledger", options.ledgerFile);
-        add(arguments, "--command-config", common.options.commandConfig);
+        add(arguments, "--command-config", connection.clientFile().orElse(null));
         options.commandProperties.forEach(pair -> add(arguments, "--command-property", pair));
         return new MemberProcess(id, arguments, this::relay, this::memberFailed);
     }
@@ -271,7 +269,7 @@ public final class ProcessingGroup {
 
     /** Is one member, until the one who started it closes the standard input. */
     private void runAsMember() throws Exception {
-        common.writer = events.withBackpressure(this::onSlowOutput);
+        reporter.writeEventsWith(events.withBackpressure(this::onSlowOutput));
         GroupMember self = newMember(options.member);
         MemberProcess.obeyParent(self);
         self.run();
@@ -282,11 +280,11 @@ public final class ProcessingGroup {
 
     private void onSlowOutput() {
         hasWaitedForOutput = true;
-        common.sayOnce("The output can't be written fast enough, so the members are waiting for it.");
+        reporter.sayOnce("The output can't be written fast enough, so the members are waiting for it.");
     }
 
     private void emit(String type, EventFields fields) {
-        common.emit(type, fields.toArray());
+        reporter.emit(type, fields.toArray());
         if (events.hasFailed()) {
             stop();
         }
@@ -306,22 +304,23 @@ public final class ProcessingGroup {
         if (known.isEmpty() || history == null) return;
         history.accept(known.get());
         if (known.get() instanceof GroupEvent.Processed records) processed.add(records);
-        if (common.json) return;
+        if (reporter.isJson()) return;
         List<GroupHistory.UnassignedPeriod> now = history.unassignedPeriods();
         if (now.size() > rebalances) {
             double length = now.get(now.size() - 1).durationMicros() / 1e6;
-            common.out.printf(
-                    Locale.ROOT,
-                    "The rebalance took %.1f s. The new assignment is %s.%n",
-                    length,
-                    history.describeAssignment());
+            reporter.out()
+                    .printf(
+                            Locale.ROOT,
+                            "The rebalance took %.1f s. The new assignment is %s.%n",
+                            length,
+                            history.describeAssignment());
         }
         rebalances = now.size();
         if (event.type().equals("processed") && System.nanoTime() - printedNanos > PRINT_NANOS) {
-            common.out.println("Processed: " + processed.count());
+            reporter.out().println("Processed: " + processed.count());
             printedNanos = System.nanoTime();
         }
-        if (common.out.checkError()) {
+        if (reporter.out().checkError()) {
             stop();
         }
     }
@@ -351,22 +350,22 @@ public final class ProcessingGroup {
     private void render(Summary s) {
         double took = processed.durationMicros() / 1e6;
         String records = s.records == 1 ? "record" : "records";
-        common.say("Processed %d %s (%d distinct) in %.2f s.", s.records, records, s.distinct, took);
+        reporter.say("Processed %d %s (%d distinct) in %.2f s.", s.records, records, s.distinct, took);
         String times = s.history.unassignedPeriods().stream()
                 .map(r -> String.format(Locale.ROOT, "%.1f s", r.durationMicros() / 1e6))
                 .collect(Collectors.joining(", then for "));
-        common.say("Some partitions had no owner for %s.", times.isEmpty() ? "the entire run" : times);
+        reporter.say("Some partitions had no owner for %s.", times.isEmpty() ? "the entire run" : times);
         GroupHistory.Wait stall = s.history.longestWait();
         if (hasWaitedForOutput) {
-            common.say("The longest stall is unknown, because the members had to wait for the output.");
+            reporter.say("The longest stall is unknown, because the members had to wait for the output.");
         } else if (stall != null) {
             int partition = stall.endedBy().partition().partition();
             Instant from = Event.instant(stall.fromMicros());
-            common.say(
+            reporter.say(
                     "The longest stall (%.2f s) was in partition %d and began at %s.",
                     stall.durationMicros() / 1e6, partition, from);
         }
-        common.say(
+        reporter.say(
                 "The group's lag is %s.", s.lag < 0 ? "unknown, because its coordinator didn't respond" : "" + s.lag);
     }
 }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 
 /**
  * Queries the cluster for information that doesn't appear in the proxied traffic.
@@ -46,8 +46,8 @@ class MetadataLookup {
     private CompletableFuture<Admin> futureAdmin;
     private volatile boolean isClosed;
 
-    MetadataLookup(Cli.Common common) {
-        this(() -> common.lastingAdmin(), common.options.timeout.dividedBy(OFFSET_TIMEOUT_DIVISOR));
+    MetadataLookup(ClusterConnection cluster) {
+        this(() -> cluster.lastingAdmin(), cluster.timeout().dividedBy(OFFSET_TIMEOUT_DIVISOR));
     }
 
     MetadataLookup(Supplier<Admin> adminFactory, Duration offsetTimeout) {

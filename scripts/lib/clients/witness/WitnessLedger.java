@@ -18,14 +18,15 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.events.AckEvent;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.ProducerEvent;
 import scripts.lib.core.events.SendErrorEvent;
 import scripts.lib.core.util.Guarantee;
+import scripts.lib.core.util.Reporter;
 
 /**
  * Writes the ledger that check-delivery later compares with the log. Producer lines use the same format as the ledger
@@ -40,7 +41,7 @@ public final class WitnessLedger implements Closeable {
      */
     private record ProducerKey(Client client, TopicIncarnation topic, long producerId, short acks) {}
 
-    final Cli.Common common;
+    final Reporter reporter;
     final MetadataLookup lookup;
     final Topics topics;
     final Transactions transactions = new Transactions();
@@ -75,13 +76,13 @@ public final class WitnessLedger implements Closeable {
     private final Set<String> clientIdsAtClose = new HashSet<>();
 
     /** @param common receives the events, and provides the settings for metadata lookups */
-    public WitnessLedger(Path file, Cli.Common common) throws IOException {
-        this(file, common, new MetadataLookup(common), () -> Event.micros(Instant.now()));
+    public WitnessLedger(Path file, ClusterConnection cluster, Reporter reporter) throws IOException {
+        this(file, reporter, new MetadataLookup(cluster), () -> Event.micros(Instant.now()));
     }
 
     /** @param clockUs returns the current time in microseconds since the epoch */
-    WitnessLedger(Path file, Cli.Common common, MetadataLookup lookup, LongSupplier clockUs) throws IOException {
-        this.common = common;
+    WitnessLedger(Path file, Reporter reporter, MetadataLookup lookup, LongSupplier clockUs) throws IOException {
+        this.reporter = reporter;
         this.lookup = lookup;
         this.clockUs = clockUs;
 
@@ -120,10 +121,11 @@ public final class WitnessLedger implements Closeable {
     }
 
     /** Keeps a slow reader of the events from delaying the clients, until the returned queue is full. */
-    public static OutputQueue queueEvents(Cli.Common common) {
+    public static OutputQueue queueEvents(Reporter reporter) {
         OutputQueue events = new OutputQueue();
-        common.writer = events.withBackpressure(() -> common.sayOnce("The events can't be written fast enough, so the"
-                + " proxy is delaying its clients. Their latencies and stalls include that delay."));
+        reporter.writeEventsWith(
+                events.withBackpressure(() -> reporter.sayOnce("The events can't be written fast enough, so the"
+                        + " proxy is delaying its clients. Their latencies and stalls include that delay.")));
         return events;
     }
 
@@ -138,7 +140,7 @@ public final class WitnessLedger implements Closeable {
         }
         activeProducers.add(producer);
 
-        common.emit(ProducerEvent.started(
+        reporter.emit(ProducerEvent.started(
                 producer.name,
                 producer.topic.name,
                 client.software(),
@@ -265,11 +267,11 @@ public final class WitnessLedger implements Closeable {
 
         if (outcome.kind() == Kind.ACKNOWLEDGED) {
             long offset = outcome.baseOffset() + lastIndex;
-            common.emit(new AckEvent(seq, 1, null, topic, partition, offset, lastIndex + 1, latencyUs, producer));
+            reporter.emit(new AckEvent(seq, 1, null, topic, partition, offset, lastIndex + 1, latencyUs, producer));
         } else {
             String kind = outcome.kind().jsonName();
             String error = outcome.error().name();
-            common.emit(new SendErrorEvent(seq, 1, kind, topic, partition, null, latencyUs, producer, error, ""));
+            reporter.emit(new SendErrorEvent(seq, 1, kind, topic, partition, null, latencyUs, producer, error, ""));
         }
     }
 
@@ -324,7 +326,7 @@ public final class WitnessLedger implements Closeable {
                 lines.write(topics.addPartitionFields(new EventFields().with("deleted", offset), partition)));
         for (WitnessedProducer producer : producers) {
             lines.write(addCommits(producer.endLine(topics.lookUpId(producer.topic))));
-            common.emit(ProducerEvent.ended(producer.name, producer.topic.name));
+            reporter.emit(ProducerEvent.ended(producer.name, producer.topic.name));
         }
         consumers.finish();
 

@@ -56,7 +56,7 @@ public final class WitnessProxy implements AutoCloseable {
      * @param address the bootstrap address, where port 0 selects any free port
      */
     public WitnessProxy(InetSocketAddress address, Upstream upstream, WitnessLedger ledger) {
-        this(address, Optional.empty(), upstream, new RequestDispatcher(ledger), new WireFaults(ledger.common));
+        this(address, Optional.empty(), upstream, new RequestDispatcher(ledger), new WireFaults(ledger.reporter));
     }
 
     /** Starts a proxy without a ledger. Several proxies may share their faults. */

@@ -13,13 +13,12 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.os.OwnFiles;
 
 /**
- * The --broker-property option. The data directory keeps the settings while any node runs, so that a node that starts
+ * The broker settings that the user has chosen. The data directory keeps the settings while any node runs, so that a
+ * node that starts
  * later gets the same ones.
  */
 public final class BrokerProperties {
@@ -31,12 +30,6 @@ public final class BrokerProperties {
                     + "|(advertised\\.)?listeners|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))"
                     + "|inter\\.broker\\.listener\\.name|listener\\.security\\.protocol\\.map");
 
-    @HelpLayout.Group("Cluster options")
-    @Option(
-            names = "--broker-property",
-            paramLabel = "KEY=VALUE",
-            description = "Start the nodes with this broker setting, such as min.insync.replicas=1. Repeat the option"
-                    + " for several settings.")
     public Map<String, String> values = new LinkedHashMap<>();
 
     /** Throws {@link Cli.Exit} if a setting can't be changed. */
@@ -71,7 +64,7 @@ public final class BrokerProperties {
             throw new Cli.Exit(
                     Cli.REFUSED,
                     "The cluster is already running with other broker settings. To apply --broker-property, first stop"
-                            + " the cluster with " + NodesFolder.quotedCommand(dataDir, "down") + ".");
+                            + " the cluster with " + DataDirs.quotedCommand(dataDir, "down") + ".");
         }
         OwnFiles.replaceSecret(dataDir.resolve(FILE_NAME), text);
     }

@@ -36,7 +36,7 @@ public final class ClassArchive {
     /** Uses the folder that all clusters of this user share, or one in the data directory where others can write. */
     public ClassArchive(Path dataDir, String kafka) throws IOException {
         this.kafka = kafka;
-        Path shared = NodesFolder.defaultDataDir().resolveSibling("cache");
+        Path shared = DataDirs.defaultDataDir().resolveSibling("cache");
         Path folder = OwnFiles.canKeep(shared) ? shared : dataDir.resolve("cache");
         OwnFiles.makeFolders(folder);
         String key = "kafka-" + kafka + "-java-" + System.getProperty("java.vm.version") + "-"

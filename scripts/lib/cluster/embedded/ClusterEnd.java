@@ -2,18 +2,18 @@ package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
 import java.util.*;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.LocalProcess;
+import scripts.lib.core.util.Reporter;
 
 /** Ends the embedded cluster: its processes, and its data if that is to go. */
 public final class ClusterEnd {
     private final LocalCluster cluster;
-    private final Cli.Common common;
+    private final Reporter reporter;
 
-    public ClusterEnd(LocalCluster cluster, Cli.Common common) {
+    public ClusterEnd(LocalCluster cluster, Reporter reporter) {
         this.cluster = cluster;
-        this.common = common;
+        this.reporter = reporter;
     }
 
     /** Ends all nodes, by SIGKILL at once or after a grace. Returns how many were running. */
@@ -29,7 +29,7 @@ public final class ClusterEnd {
         for (LocalNode each : cluster.nodes()) each.forget();
         releaseClients();
         if (!running.isEmpty()) {
-            common.emit(
+            reporter.emit(
                     NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "down"));
         }
         if (interrupted) Thread.currentThread().interrupt();
@@ -67,7 +67,7 @@ public final class ClusterEnd {
     /** Finishes what a command began that was killed while it made or deleted the cluster. */
     public void clearUnfinished() throws Exception {
         if (cluster.isUnfinished()) {
-            common.say(
+            reporter.say(
                     "Deleting the incomplete cluster in %s. An earlier command was killed while it was creating or"
                             + " deleting that cluster.",
                     cluster.dataDir);
@@ -85,7 +85,7 @@ public final class ClusterEnd {
                 missing.stream().filter(node -> node.fault().isPresent()).toList();
         Set<ProcessHandle> processes = faulted.isEmpty() ? Set.of() : LocalNode.processes(faulted);
         for (ProcessHandle process : processes) {
-            common.say("Killing process %d, which was left by an interrupted restart of a node.", process.pid());
+            reporter.say("Killing process %d, which was left by an interrupted restart of a node.", process.pid());
             process.destroyForcibly();
         }
 
@@ -99,7 +99,7 @@ public final class ClusterEnd {
         if (LocalNode.processes(cluster.nodes()).isEmpty()) {
             cluster.delete();
         } else {
-            common.say(
+            reporter.say(
                     "The data in %s wasn't deleted, because another command has restarted the nodes.", cluster.dataDir);
         }
     }

@@ -19,6 +19,7 @@ import scripts.lib.cluster.network.LinkRouting;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.LinkEvent;
 import scripts.lib.core.os.LocalMachine;
 import scripts.lib.core.os.OwnFiles;
@@ -78,7 +79,7 @@ public final class ClusterLinks {
     }
 
     /** Heals all links, and starts the forwarder if it isn't running. */
-    void start(ClusterShape shape, Cli.Common common) throws Exception {
+    void start(ClusterShape shape, Session session) throws Exception {
         OwnFiles.makeFolders(directory);
         if (!isEnabled()) {
             OwnFiles.replace(appliedFile, "");
@@ -89,7 +90,7 @@ public final class ClusterLinks {
         LinkRules healthy = LinkRules.withoutFaults(routing, portsByNode(shape));
         LinkProcess forwarder = new LinkProcess(directory);
         if (forwarder.isRunning() && isEnabled()) {
-            apply(current -> healthy, common);
+            apply(current -> healthy, session);
         } else {
             OwnFiles.replace(rulesFile, healthy.text());
             forwarder.start();
@@ -97,9 +98,9 @@ public final class ClusterLinks {
     }
 
     /** Adds links for nodes that have joined the cluster. Does nothing if the cluster doesn't use links. */
-    void addNewNodes(ClusterShape shape, Cli.Common common) throws Exception {
+    void addNewNodes(ClusterShape shape, Session session) throws Exception {
         if (isEnabled()) {
-            apply(rules -> rules.withPorts(portsByNode(shape)), common);
+            apply(rules -> rules.withPorts(portsByNode(shape)), session);
         }
     }
 
@@ -151,27 +152,27 @@ public final class ClusterLinks {
     }
 
     /** Changes the rules, waits until the forwarder has applied them, and emits an event for each changed link. */
-    public void change(UnaryOperator<LinkRules> change, Cli.Common common) throws Exception {
-        try (DataLock lock = new DataLock(dataDir, common)) {
-            apply(change, common);
+    public void change(UnaryOperator<LinkRules> change, Session session) throws Exception {
+        try (DataLock lock = new DataLock(dataDir, session)) {
+            apply(change, session);
         }
     }
 
-    private void apply(UnaryOperator<LinkRules> change, Cli.Common common) throws Exception {
+    private void apply(UnaryOperator<LinkRules> change, Session session) throws Exception {
         LinkRules before = LinkRules.read(dataDir).orElseThrow();
         LinkRules after = change.apply(before);
         OwnFiles.replace(rulesFile, after.text());
-        awaitApplied(after.text(), common);
+        awaitApplied(after.text(), session);
 
         for (LinkEvent event : LinkEvents.ofChange(before, after, Instant.now().truncatedTo(ChronoUnit.MICROS))) {
-            common.emit(event);
+            session.emit(event);
         }
     }
 
-    private void awaitApplied(String rulesText, Cli.Common common) throws Exception {
+    private void awaitApplied(String rulesText, Session session) throws Exception {
         Await.Condition<IOException> isApplied = () ->
                 Files.exists(appliedFile) && OperatingSystem.read(appliedFile).equals(rulesText);
-        if (!Await.within(common.options.timeout, POLL_INTERVAL_MS, isApplied)) {
+        if (!Await.within(session.timeout(), POLL_INTERVAL_MS, isApplied)) {
             throw new Cli.Exit(
                     Cli.FAILED,
                     "The proxy that carries the traffic between the nodes isn't responding. Run"

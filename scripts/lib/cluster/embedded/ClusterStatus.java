@@ -6,6 +6,7 @@ import java.util.*;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.events.NodeEvent;
@@ -16,11 +17,11 @@ public final class ClusterStatus {
     private static final int RESPONSE_TIMEOUT_MS = 4_000;
 
     private final LocalCluster cluster;
-    private final Cli.Common common;
+    private final Session session;
 
-    public ClusterStatus(LocalCluster cluster, Cli.Common common) {
+    public ClusterStatus(LocalCluster cluster, Session session) {
         this.cluster = cluster;
-        this.common = common;
+        this.session = session;
     }
 
     /** Prints the table. Returns whether all nodes are up. */
@@ -37,21 +38,21 @@ public final class ClusterStatus {
             if (state.equals("up")) up++;
             rows.add(report(node, process, state));
         }
-        if (!common.json) common.out.print(TextTable.of(rows));
-        LinkRules.read(cluster.dataDir).ifPresent(rules -> LinkEvents.report(rules, common));
+        if (!session.isJson()) session.out().print(TextTable.of(rows));
+        LinkRules.read(cluster.dataDir).ifPresent(rules -> LinkEvents.report(rules, session));
         if (up == 0) nameOtherCluster();
         return up == cluster.nodes().size();
     }
 
     /** Prints what does not change with a fault. */
     private void printHidden() {
-        common.say(HiddenFaults.NOTICE);
+        session.say(HiddenFaults.NOTICE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "ID", "STATE", "PORT")));
         for (LocalNode node : cluster.nodes()) {
-            common.emit(NodeEvent.ofProcess(node.id, node.name, "unknown", null, node.port, null));
+            session.emit(NodeEvent.ofProcess(node.id, node.name, "unknown", null, node.port, null));
             rows.add(List.of(node.name, "" + node.id, "unknown", "" + node.port));
         }
-        if (!common.json) common.out.print(TextTable.of(rows));
+        if (!session.isJson()) session.out().print(TextTable.of(rows));
     }
 
     private String stateOf(LocalNode running) {
@@ -60,21 +61,21 @@ public final class ClusterStatus {
         if (mode.equals("isolate")) return "isolated";
         if (!LocalNode.isOpen(running.port)) return "starting";
 
-        cluster.connect(common);
-        if (!running.spec.isBroker() && !common.protocol().equals("PLAINTEXT")) {
+        cluster.connect(session);
+        if (!running.spec.isBroker() && !session.protocol().equals("PLAINTEXT")) {
             // A controller would reject the client's credentials, and log a failed authentication.
             return mode.equals("pause") ? "paused" : "up";
         }
 
         Node port = new Node(-1, "localhost", running.port);
-        return NodeClient.check(common.clients(), port, RESPONSE_TIMEOUT_MS).hasFailed() ? "paused" : "up";
+        return NodeClient.check(session.clients(), port, RESPONSE_TIMEOUT_MS).hasFailed() ? "paused" : "up";
     }
 
     /** Emits the state of a node. Returns its row of the table. */
     private List<String> report(LocalNode node, Optional<ProcessHandle> process, String state) throws IOException {
         Long pid = process.map(ProcessHandle::pid).orElse(null);
         String fault = node.fault().map(f -> String.valueOf(f.get("mode"))).orElse(null);
-        common.emit(NodeEvent.ofProcess(node.id, node.name, state, pid, node.port, fault));
+        session.emit(NodeEvent.ofProcess(node.id, node.name, state, pid, node.port, fault));
         String since = process.flatMap(p -> p.info().startInstant())
                 .map(start -> start.truncatedTo(ChronoUnit.SECONDS).toString())
                 .orElse("-");
@@ -90,7 +91,7 @@ public final class ClusterStatus {
     private void nameOtherCluster() {
         for (LocalNode node : cluster.nodes()) {
             if (node.process().isEmpty() && LocalNode.isOpen(node.port)) {
-                common.say(
+                session.say(
                         "The nodes in %s aren't running, but port %d is in use by %s.",
                         cluster.dataDir, node.port, PortOwner.describe(node.port));
                 return;

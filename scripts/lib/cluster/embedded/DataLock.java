@@ -3,8 +3,8 @@ package scripts.lib.cluster.embedded;
 import java.io.*;
 import java.nio.channels.*;
 import java.nio.file.*;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Notices;
 
 /**
  * Is held while the nodes of a data directory are started or signalled, or their disks changed. Waits until no other
@@ -13,24 +13,24 @@ import scripts.lib.core.os.OwnFiles;
 public final class DataLock implements Closeable {
     private final FileChannel channel;
 
-    public DataLock(Path dataDir, Cli.Common common) throws IOException, InterruptedException {
+    public DataLock(Path dataDir, Notices notices) throws IOException, InterruptedException {
         channel = FileChannel.open(
                 dataDir.resolve("lock"),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
         try {
-            take(dataDir, common);
+            take(dataDir, notices);
         } catch (IOException | InterruptedException e) {
             channel.close();
             throw e;
         }
     }
 
-    private void take(Path dataDir, Cli.Common common) throws IOException, InterruptedException {
+    private void take(Path dataDir, Notices notices) throws IOException, InterruptedException {
         FileLock lock = OwnFiles.tryLock(channel);
         if (lock == null) {
-            common.say("Waiting for another command that is using %s. Press Ctrl-C to cancel.", dataDir);
+            notices.say("Waiting for another command that is using %s. Press Ctrl-C to cancel.", dataDir);
         }
         while (lock == null) {
             Thread.sleep(50);

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
@@ -30,8 +31,8 @@ public final class EmbeddedCluster {
     /** Says what was found: nothing had to be started, some node ran before, all storage was created by this call. */
     public record Up(boolean alreadyUp, boolean ranBefore, boolean newData, Duration took) {}
 
-    private final ClusterOptions options;
-    private final Cli.Common common;
+    private final ClusterSettings options;
+    private final Session session;
     private LocalCluster cluster;
     /** Whether ending the nodes has begun to archive their classes. */
     private boolean isArchiving;
@@ -39,9 +40,9 @@ public final class EmbeddedCluster {
     /** Receives the ports of all nodes just before the missing nodes start. */
     private Consumer<List<Integer>> portListener = ports -> {};
 
-    public EmbeddedCluster(Path dataDir, ClusterOptions options, Cli.Common common) {
+    public EmbeddedCluster(Path dataDir, ClusterSettings options, Session session) {
         this.options = options;
-        this.common = common;
+        this.session = session;
         cluster = new LocalCluster(dataDir);
     }
 
@@ -54,7 +55,7 @@ public final class EmbeddedCluster {
 
     /** Does the same as {@link #up}, and shows the progress if stderr is a terminal. */
     public Up upWithProgress() throws Exception {
-        try (StartProgress progress = StartProgress.show(common)) {
+        try (StartProgress progress = StartProgress.show(session)) {
             portListener = progress::watch;
             return up();
         }
@@ -69,7 +70,7 @@ public final class EmbeddedCluster {
         refresh();
         cluster.makeFolder();
         cluster.requireOurs();
-        if (options.fresh) RunLock.settle(cluster.dataDir, options.force, common);
+        if (options.fresh) RunLock.settle(cluster.dataDir, options.force, session);
         try (DataLock held = lock()) {
             ClusterShape asked = options.make(); // what is wrong with it is said before anything is deleted
             if (options.links) {
@@ -84,7 +85,7 @@ public final class EmbeddedCluster {
             cluster.requireWhole();
             boolean newData = !cluster.hasData();
             int ranBefore = newData ? startNew(asked) : startOld();
-            common.emit(
+            session.emit(
                     NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "up"));
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             return new Up(ranBefore == cluster.nodes().size(), ranBefore > 0, newData, took);
@@ -107,7 +108,7 @@ public final class EmbeddedCluster {
         }
 
         if (!names.isEmpty()) {
-            common.say(
+            session.say(
                     "Replication is %s on the brokers that were already running (%s). To change this, run %s and"
                             + " repeat this command.",
                     options.batchReplication ? "not batched" : "still batched",
@@ -124,7 +125,8 @@ public final class EmbeddedCluster {
             if (mayChoose) {
                 options.portBase = options.avoidsDefaultPorts
                         ? Integer.valueOf(NodePorts.findFreeBaseBelowDefault(asked.nodes()))
-                        : NodePorts.chooseAlternativeBase(asked.nodes(), common).orElse(null);
+                        : NodePorts.chooseAlternativeBase(asked.nodes(), session)
+                                .orElse(null);
             }
             ClusterShape shape = options.portBase == null ? asked : options.make();
             Optional<ServerSocket> claim =
@@ -163,7 +165,7 @@ public final class EmbeddedCluster {
         Map<LocalNode, ProcessHandle> running = resume();
         options.brokerProperties.applyTo(cluster.dataDir, !running.isEmpty());
         if (running.isEmpty()) cluster.links().stop(); // of nodes that were all killed
-        else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
+        else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), session);
         List<LocalNode> missing =
                 cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
         end().killUnrecordedRestarts(missing);
@@ -172,13 +174,13 @@ public final class EmbeddedCluster {
             NodePorts.requireFree(missing.stream().map(node -> node.spec).toList(), remedy);
             for (LocalNode node : missing) node.requireUnusedData();
             if (running.isEmpty() && options.links) {
-                cluster.links().start(cluster.shape(), common);
+                cluster.links().start(cluster.shape(), session);
                 QuorumRerouting.scheduleIfNeeded(cluster);
             }
             NodePorts.requireFreeBehindLinks(
                     cluster, missing.stream().map(node -> node.spec).toList(), remedy);
             portListener.accept(cluster.nodes().stream().map(node -> node.port).toList());
-            new NodeStart(options.settings(cluster), common, cluster.nodes()).run(missing, limit());
+            new NodeStart(options.settings(cluster), session, cluster.nodes()).run(missing, limit());
             cluster.finish();
         } catch (Exception e) {
             if (running.isEmpty()) {
@@ -189,21 +191,21 @@ public final class EmbeddedCluster {
         }
 
         if (cluster.links().isEnabled()) {
-            QuorumRerouting.runIfScheduled(options.settings(cluster), common, limit());
+            QuorumRerouting.runIfScheduled(options.settings(cluster), session, limit());
         }
         return running.size();
     }
 
     private void fetch() {
         if (!options.kafka.equals(BrokerJars.OWN)) {
-            common.say("Downloading Kafka %s from Maven Central, unless it is already cached ...", options.kafka);
+            session.say("Downloading Kafka %s from Maven Central, unless it is already cached ...", options.kafka);
             BrokerJars.classPath(options.kafka);
         }
     }
 
     /** Reads the cluster anew: a command that held the lock may have changed it. */
     private DataLock lock() throws Exception {
-        DataLock lock = new DataLock(cluster.dataDir, common);
+        DataLock lock = new DataLock(cluster.dataDir, session);
         refresh();
         return lock;
     }
@@ -232,7 +234,7 @@ public final class EmbeddedCluster {
     private void requireSameOptions(LocalNode node) {
         requireSame("--timeouts", node.read().get("timeouts"), options.timeouts);
         String heap = node.recordedHeap()
-                .map(new ClusterOptions.HeapSize()::convert) // earlier versions had it as it was typed
+                .map(ClusterSettings::inMebibytes) // earlier versions had it as it was typed
                 .orElse(null);
         if (node.spec.isBroker()) {
             requireSame("--heap", heap, options.heap);
@@ -252,12 +254,12 @@ public final class EmbeddedCluster {
     }
 
     private String command(String action) {
-        return NodesFolder.quotedCommand(cluster.dataDir, action);
+        return DataDirs.quotedCommand(cluster.dataDir, action);
     }
 
     private Duration limit() {
-        Duration timeout = common.options.timeout;
-        return common.isTyped("--timeout") ? timeout : Collections.max(List.of(timeout, Duration.ofMinutes(2)));
+        Duration timeout = session.timeout();
+        return session.hasChosenTimeout() ? timeout : Collections.max(List.of(timeout, Duration.ofMinutes(2)));
     }
 
     // ---- down ----
@@ -272,7 +274,7 @@ public final class EmbeddedCluster {
     }
 
     private ClusterEnd end() {
-        return new ClusterEnd(cluster, common);
+        return new ClusterEnd(cluster, session);
     }
 
     /** If it fails, that costs later starts their speed, and nothing else. */
@@ -281,7 +283,7 @@ public final class EmbeddedCluster {
         try {
             isArchiving = new ClassArchive(cluster.dataDir, first.spec.kafka()).createInBackground(first);
         } catch (IOException e) {
-            common.say(
+            session.say(
                     "Couldn't create the JVM's class data sharing (CDS) archive (%s). The nodes will still work, but"
                             + " they will start more slowly.",
                     OwnFiles.reason(e));
@@ -294,7 +296,7 @@ public final class EmbeddedCluster {
             int ended = down(false);
             end().clearUnfinished();
             if (isArchiving) {
-                common.say("kraft-lab is caching the broker's classes in the background, so the next start will be"
+                session.say("kraft-lab is caching the broker's classes in the background, so the next start will be"
                         + " faster.");
             }
             if (ended == 0) return "Nothing was running.";
@@ -314,7 +316,7 @@ public final class EmbeddedCluster {
     private String alone(Callable<String> end) throws Exception {
         if (!Files.isDirectory(cluster.dataDir)) return end.call();
         cluster.requireOurs();
-        RunLock.settle(cluster.dataDir, options.force, common);
+        RunLock.settle(cluster.dataDir, options.force, session);
         DataLock held;
         try {
             held = lock();
@@ -353,11 +355,11 @@ public final class EmbeddedCluster {
             cluster.requireWhole();
             NodeSettings settings = options.settings(cluster);
             switch (action) {
-                case ADD_CONTROLLER -> new VoterChange(settings, common).add();
-                case REMOVE_CONTROLLER -> new VoterChange(settings, common).remove(cluster.named(node, action));
-                case REPLACE_CONTROLLER -> new VoterChange(settings, common).replace(cluster.named(node, action));
-                case UPGRADE -> new VersionUpgrade(settings, common).upgrade(cluster.named(node, action));
-                case UPGRADE_FEATURES -> new VersionUpgrade(settings, common).upgradeFeatures();
+                case ADD_CONTROLLER -> new VoterChange(settings, session).add();
+                case REMOVE_CONTROLLER -> new VoterChange(settings, session).remove(cluster.named(node, action));
+                case REPLACE_CONTROLLER -> new VoterChange(settings, session).replace(cluster.named(node, action));
+                case UPGRADE -> new VersionUpgrade(settings, session).upgrade(cluster.named(node, action));
+                case UPGRADE_FEATURES -> new VersionUpgrade(settings, session).upgradeFeatures();
                 default -> throw new IllegalArgumentException(action + " doesn't change a running cluster");
             }
         }

@@ -7,9 +7,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.LinkEvent;
+import scripts.lib.core.util.Reporter;
 
 /** Describes links as events. {@link LinkRules} can't do that itself, because the forwarder may use only the JDK. */
 public final class LinkEvents {
@@ -34,10 +34,10 @@ public final class LinkEvents {
     }
 
     /** Emits and prints the links of a cluster that are cut or slow. */
-    public static void report(LinkRules rules, Cli.Common common) {
-        rules.faultedLinks().forEach(link -> common.emit(of(rules, link)));
-        if (!common.json) {
-            common.out.print(TextTable.of(rules.tableRows(), 2));
+    public static void report(LinkRules rules, Reporter reporter) {
+        rules.faultedLinks().forEach(link -> reporter.emit(of(rules, link)));
+        if (!reporter.isJson()) {
+            reporter.out().print(TextTable.of(rules.tableRows(), 2));
         }
     }
 

@@ -17,9 +17,10 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.NamedCluster;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.ConnectedAdmin;
+import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 
@@ -93,7 +94,7 @@ public final class LocalCluster {
         if (problem != null) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    problem + ". Run " + NodesFolder.quotedCommand(dataDir, "up", "--fresh")
+                    problem + ". Run " + DataDirs.quotedCommand(dataDir, "up", "--fresh")
                             + " to delete this cluster and create a new one.");
         }
     }
@@ -235,7 +236,8 @@ public final class LocalCluster {
         for (var client : clients().entrySet()) {
             String user = client.getKey();
             boolean isNeeded = !isPlain
-                    || user.equals("admin") && (!shape.bootstrap().equals(Cli.Common.LAB_NODES) || hasNeighbour());
+                    || user.equals("admin")
+                            && (!shape.bootstrap().equals(LabCluster.DEFAULT_ADDRESSES) || hasNeighbour());
             if (isNeeded) {
                 OwnFiles.requireOurs(client.getValue(), isOurs(user, client.getValue()));
                 String settings = security().ofClient(user, shape.bootstrap());
@@ -246,7 +248,7 @@ public final class LocalCluster {
 
     /** Returns whether clients that are given no settings take those of another cluster: of the user's home. */
     private boolean hasNeighbour() {
-        Path usual = NodesFolder.defaultDataDir();
+        Path usual = DataDirs.defaultDataDir();
         return Files.exists(usual.resolve("client.properties")) && !usual.equals(dataDir);
     }
 
@@ -284,53 +286,19 @@ public final class LocalCluster {
                 .findFirst();
     }
 
-    /** Refuses to change this cluster if an option names another one. A variable may be meant for other work. */
-    public void requireNotMistakenFor(NamedCluster named, Cli.Common common) {
-        if (!exists() || named.leadsTo(shape().bootstrap())) {
-            return;
-        }
-
-        String problem = named.describe() + ", but this command works only on the local cluster in " + dataDir + ".";
-        if (named.isTyped()) {
-            throw new Cli.Exit(Cli.REFUSED, problem + " To use that one, remove the option.");
-        }
-        common.say("Warning: %s", problem);
-    }
-
-    /** Makes a command that also accepts an address use the cluster in --data-dir, unless the user has typed one. */
-    public static void connectIfTyped(Path dataDir, Cli.Common common) throws IOException {
-        if (!common.isTyped("--data-dir")
-                || NamedCluster.find(common).filter(NamedCluster::isTyped).isPresent()) {
-            return;
-        }
-
-        LocalCluster cluster = new LocalCluster(dataDir);
-        Path clientFile = dataDir.resolve("client.properties");
-        boolean hasOwnSettings = common.isTyped("--command-config");
-        if (Files.exists(clientFile) && !hasOwnSettings) {
-            common.options.commandConfig = clientFile;
-        } else if (cluster.exists()) {
-            common.useOnly(cluster.shape().bootstrap(), hasOwnSettings ? common.options.commandConfig : null);
-        } else if (Files.isDirectory(dataDir)) {
-            // With an empty directory, check-replicas fetches the replicas instead of reading the disks.
-            String used = common.clients().addresses();
-            common.say("Warning: there is no cluster in %s, so the command uses the one at %s.", dataDir, used);
-        } else {
-            throw new Cli.Exit(Cli.UNREACHABLE, "There is no cluster in " + dataDir + ". Check --data-dir.");
-        }
-    }
-
     /** Has a script's clients connect to it, as its administrator: variables may name another cluster. */
-    public void connect(Cli.Common common) {
-        boolean isTyped = common.isTyped("--command-config");
+    public void connect(Session session) {
+        boolean isTyped = session.hasChosenClientFile();
         Path own = clientProperties();
-        common.useOnly(shape.bootstrap(), own != null || !isTyped ? own : common.options.commandConfig);
+        session.useOnly(
+                shape.bootstrap(),
+                own != null || !isTyped ? own : session.clientFile().orElse(null));
     }
 
     /** Returns a client of its administrator. */
-    Admin admin(Cli.Common common, Duration timeout) throws IOException {
-        connect(common);
-        return ConnectedAdmin.open(common.clients().withTimeout(timeout)).admin();
+    Admin admin(Session session, Duration timeout) throws IOException {
+        connect(session);
+        return ConnectedAdmin.open(session.clients().withTimeout(timeout)).admin();
     }
 
     /** Returns how much there is in the nodes' folders, such as "3.1 GB". */

@@ -199,7 +199,7 @@ public final class LocalNode {
                         Cli.REFUSED,
                         "Another broker process is using " + name + "'s data in " + folder + ", and that process isn't"
                                 + " recorded in node.json. If kraft-lab started the process, run "
-                                + NodesFolder.quotedCommand(folder.getParent(), "down")
+                                + DataDirs.quotedCommand(folder.getParent(), "down")
                                 + ". Otherwise, stop it yourself.");
             }
         }

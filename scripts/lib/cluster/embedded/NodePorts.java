@@ -17,6 +17,7 @@ import scripts.lib.cluster.network.LinkRouting;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.PortOwner;
 import scripts.lib.core.util.Await;
+import scripts.lib.core.util.Notices;
 
 /**
  * Checks whether a cluster's ports are free on this machine, and finds alternatives if they aren't. All ports of a
@@ -110,7 +111,7 @@ public final class NodePorts {
 
     /** Returns the format string of the advice for a user who has already asked to delete the data. */
     static String deleteDataAdvice(Path dataDir) {
-        String command = NodesFolder.quotedCommand(dataDir, "up", "--fresh", "--port-base", "N");
+        String command = DataDirs.quotedCommand(dataDir, "up", "--fresh", "--port-base", "N");
         return "To delete this cluster and create a new one on other ports, run "
                 + command.replace("%", "%%").replaceFirst("--port-base N", "--port-base %d");
     }
@@ -138,7 +139,7 @@ public final class NodePorts {
      *
      * @return empty if the default ports are free, or if no other port base is free either
      */
-    static Optional<Integer> chooseAlternativeBase(Collection<NodeSpec> nodes, Cli.Common common) {
+    static Optional<Integer> chooseAlternativeBase(Collection<NodeSpec> nodes, Notices notices) {
         boolean isClaimed = !isFree(NodeSpec.PORT_BASE + CLAIM_PORT_OFFSET);
         Optional<String> conflict =
                 isClaimed ? Optional.of("Another cluster is starting on the default ports") : describeConflict(nodes);
@@ -152,7 +153,7 @@ public final class NodePorts {
 
         // The conflict may continue with advice on how to free the port, which the user doesn't need here.
         String reason = conflict.get().split("\\. ", 2)[0];
-        common.say("%s. The new cluster will use ports starting at %d instead.", reason, portBase);
+        notices.say("%s. The new cluster will use ports starting at %d instead.", reason, portBase);
         return Optional.of(portBase);
     }
 

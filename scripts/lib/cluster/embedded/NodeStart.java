@@ -7,6 +7,7 @@ import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.LocalMachine;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
@@ -17,15 +18,15 @@ final class NodeStart {
 
     private final NodeSettings settings;
     private final List<LocalNode> nodes;
-    private final Cli.Common common;
+    private final Session session;
     private final Map<LocalNode, ProcessHandle> started = new LinkedHashMap<>();
     private Duration limit;
     private long deadline;
 
     /** @param awaited the nodes that have to serve in the end; others may be down */
-    NodeStart(NodeSettings settings, Cli.Common common, List<LocalNode> awaited) {
+    NodeStart(NodeSettings settings, Session session, List<LocalNode> awaited) {
         this.settings = settings;
-        this.common = common;
+        this.session = session;
         nodes = awaited;
     }
 
@@ -67,7 +68,7 @@ final class NodeStart {
                 String mode = Cli.printable(fault.get("mode"));
                 String since = Cli.printable(fault.get("since"));
                 String now = missing.contains(node) ? "Restarting" : "Resuming";
-                common.say("%s %s, which has had a '%s' fault since %s.", now, node.name, mode, since);
+                session.say("%s %s, which has had a '%s' fault since %s.", now, node.name, mode, since);
             });
         }
     }
@@ -76,7 +77,7 @@ final class NodeStart {
         long free = LocalMachine.availableMemoryMb().orElse(Long.MAX_VALUE);
         long wanted = count * NODE_MB;
         if (free < wanted) {
-            common.say(
+            session.say(
                     "Only %d MB of memory is available, but %d %s about %d MB. If a node crashes, close other programs"
                             + " to free up memory.",
                     free, count, count == 1 ? "node needs" : "nodes need", wanted);
@@ -116,7 +117,7 @@ final class NodeStart {
             archive.settleClassPath();
             return archive.options(node);
         } catch (IOException e) {
-            common.say(
+            session.say(
                     "%s will start more slowly, because it can't use a CDS archive: %s.",
                     node.name, OwnFiles.reason(e));
             Path own = node.folder.resolve("classpath.args");
@@ -133,7 +134,7 @@ final class NodeStart {
         for (LocalNode node : nodes) awaitOpen(node, nodes);
         if (started.size() == nodes.size()) return;
         int brokers = settings.cluster().shape().brokers().size();
-        try (Admin admin = settings.cluster().admin(common, limit)) {
+        try (Admin admin = settings.cluster().admin(session, limit)) {
             while (admin.describeCluster().nodes().get().size() < brokers) {
                 String late = brokers == 1 ? "1 broker wasn't" : "Not all " + brokers + " brokers were";
                 pause(nodes, late + " registered and unfenced", "");

@@ -11,6 +11,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Await;
@@ -61,23 +63,23 @@ final class QuorumRerouting {
     }
 
     /** Waits until the quorum has stored the new addresses, and then restarts all nodes. */
-    static void runIfScheduled(NodeSettings settings, Cli.Common common, Duration timeout) throws Exception {
+    static void runIfScheduled(NodeSettings settings, Session session, Duration timeout) throws Exception {
         LocalCluster cluster = settings.cluster();
         if (Files.notExists(marker(cluster))) {
             return;
         }
 
-        try (Admin admin = cluster.admin(common, timeout)) {
+        try (Admin admin = cluster.admin(session, timeout)) {
             if (!Await.within(timeout, POLL_INTERVAL_MS, () -> hasOnlyLinkedAddresses(admin))) {
                 throw new Cli.Exit(
                         Cli.MISSED,
                         "The voters didn't start using the --links proxy within " + timeout.toSeconds() + " s."
                                 + " If a node is paused, start it, and try again. Otherwise, create a new cluster with "
-                                + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
+                                + DataDirs.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
             }
         }
 
-        common.say("Restarting the nodes once, so that all their connections use the links ...");
+        session.say("Restarting the nodes once, so that all their connections use the links ...");
         Set<ProcessHandle> running = LocalNode.processes(cluster.nodes());
         LocalProcess.terminate(running);
         boolean isInterrupted = LocalProcess.awaitEnd(running);
@@ -88,14 +90,14 @@ final class QuorumRerouting {
             throw new InterruptedException();
         }
 
-        new NodeStart(settings, common, cluster.nodes()).run(cluster.nodes(), timeout);
+        new NodeStart(settings, session, cluster.nodes()).run(cluster.nodes(), timeout);
         Files.delete(marker(cluster));
     }
 
     /** Returns true once every node's metadata log has the new addresses. */
     private static boolean hasOnlyLinkedAddresses(Admin admin) throws InterruptedException {
         try {
-            QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            QuorumInfo quorum = QuorumQuery.describe(admin);
             long logLengths = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                     .map(QuorumInfo.ReplicaState::logEndOffset)
                     .distinct()

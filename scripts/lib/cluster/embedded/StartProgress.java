@@ -3,37 +3,37 @@ package scripts.lib.cluster.embedded;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.MaskedStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.core.util.Reporter;
 
 /** Shows how many nodes are up while a cluster starts. It writes nothing unless stderr is a terminal. */
 final class StartProgress implements AutoCloseable {
     private static final long REDRAW_INTERVAL_MS = 250;
 
-    private final Cli.Common common;
+    private final Reporter reporter;
     private final PrintWriter originalErr;
     private final StatusArea area;
     private final long startNanos = System.nanoTime();
     private volatile List<Integer> ports = List.of();
     private volatile boolean isClosed;
 
-    private StartProgress(Cli.Common common, StatusArea area) {
-        this.common = common;
+    private StartProgress(Reporter reporter, StatusArea area) {
+        this.reporter = reporter;
         this.area = area;
-        originalErr = common.err;
+        originalErr = reporter.err();
     }
 
     /** Starts drawing. Until the progress is closed, the command's warnings appear above it. */
-    static StartProgress show(Cli.Common common) {
-        boolean mayDraw = MaskedStream.isStandardError(common.err) && !common.json;
+    static StartProgress show(Reporter reporter) {
+        boolean mayDraw = MaskedStream.isStandardError(reporter.err()) && !reporter.isJson();
         StatusArea area = mayDraw ? StatusArea.on(StatusArea.ERR) : StatusArea.none();
-        StartProgress progress = new StartProgress(common, area);
+        StartProgress progress = new StartProgress(reporter, area);
 
         if (area.isOn()) {
-            common.err = area.writerAbove(StatusArea.ERR, line -> TerminalWidth.wrap(line, area.width()));
+            reporter.redirectNotices(area.writerAbove(StatusArea.ERR, line -> TerminalWidth.wrap(line, area.width())));
             Daemons.start("start-progress", progress::drawUntilClosed);
         }
         return progress;
@@ -72,6 +72,6 @@ final class StartProgress implements AutoCloseable {
     public void close() {
         isClosed = true;
         area.close();
-        common.err = originalErr;
+        reporter.redirectNotices(originalErr);
     }
 }

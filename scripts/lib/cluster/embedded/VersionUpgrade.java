@@ -6,6 +6,7 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.server.common.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.LocalProcess;
@@ -17,11 +18,11 @@ final class VersionUpgrade {
 
     private final NodeSettings settings;
     private final LocalCluster cluster;
-    private final Cli.Common common;
+    private final Session session;
 
-    VersionUpgrade(NodeSettings settings, Cli.Common common) {
+    VersionUpgrade(NodeSettings settings, Session session) {
         this.settings = settings;
-        this.common = common;
+        this.session = session;
         cluster = settings.cluster();
     }
 
@@ -34,18 +35,18 @@ final class VersionUpgrade {
             throw new Cli.Exit(
                     1,
                     node.name + " already runs Kafka " + before + ". To try an upgrade, run "
-                            + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--kafka", "4.1.1")
+                            + DataDirs.quotedCommand(cluster.dataDir, "up", "--fresh", "--kafka", "4.1.1")
                             + ", which deletes this cluster and starts one with an older version.");
         }
         requireAllRunning();
         Instant at = stop(node);
-        common.emit(new FaultEvent(node.id, node.name, "stop", null, at));
+        session.emit(new FaultEvent(node.id, node.name, "stop", null, at));
         cluster.reshape(cluster.shape().with(node.spec.withKafka(BrokerJars.OWN)));
         Instant started = Instant.now();
         LocalNode upgraded = cluster.node(node.id);
-        new NodeStart(settings, common, List.of(upgraded)).run(List.of(upgraded), LIMIT);
-        common.emit(new RestoredEvent(node.id, node.name, null, started));
-        common.print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
+        new NodeStart(settings, session, List.of(upgraded)).run(List.of(upgraded), LIMIT);
+        session.emit(new RestoredEvent(node.id, node.name, null, started));
+        session.print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
     }
 
     private void requireAllRunning() {
@@ -54,7 +55,7 @@ final class VersionUpgrade {
                 throw new Cli.Exit(
                         Cli.REFUSED,
                         "An upgrade requires all nodes to be running, but " + each.name + " isn't. Start it with "
-                                + NodesFolder.quotedCommand(cluster.dataDir, "up") + ".");
+                                + DataDirs.quotedCommand(cluster.dataDir, "up") + ".");
             }
         }
     }
@@ -74,7 +75,7 @@ final class VersionUpgrade {
     /** Raises the feature levels to those of the current version. There is no way back. */
     void upgradeFeatures() throws Exception {
         requireAllRunning();
-        try (Admin admin = cluster.admin(common, common.options.timeout)) {
+        try (Admin admin = cluster.admin(session, session.timeout())) {
             FeatureMetadata features =
                     admin.describeFeatures().featureMetadata().get();
             Map<String, FeatureUpdate> updates = new TreeMap<>();
@@ -89,11 +90,11 @@ final class VersionUpgrade {
                 }
             }
             if (updates.isEmpty()) {
-                common.print("All feature levels already match Kafka " + BrokerJars.OWN + ".");
+                session.print("All feature levels already match Kafka " + BrokerJars.OWN + ".");
                 return;
             }
             admin.updateFeatures(updates, new UpdateFeaturesOptions()).all().get();
-            changes.forEach(common::print);
+            changes.forEach(session::print);
         }
     }
 

@@ -9,6 +9,8 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.os.LocalProcess;
 
 /** Changes who votes in a running cluster with a dynamic quorum (KIP-853). */
@@ -19,17 +21,17 @@ final class VoterChange {
 
     private final NodeSettings settings;
     private final LocalCluster cluster;
-    private final Cli.Common common;
+    private final Session session;
 
-    VoterChange(NodeSettings settings, Cli.Common common) {
+    VoterChange(NodeSettings settings, Session session) {
         this.settings = settings;
-        this.common = common;
+        this.session = session;
         cluster = settings.cluster();
         if (!cluster.shape().isDynamic()) {
             throw new Cli.Exit(
                     Cli.REFUSED,
                     "This cluster has a static quorum, so you can't change its voters. Run "
-                            + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh")
+                            + DataDirs.quotedCommand(cluster.dataDir, "up", "--fresh")
                             + " to delete it and create a cluster with a dynamic quorum.");
         }
     }
@@ -93,12 +95,12 @@ final class VoterChange {
     }
 
     private Admin admin() throws IOException {
-        return cluster.admin(common, common.options.timeout);
+        return cluster.admin(session, session.timeout());
     }
 
     private static QuorumInfo quorum(Admin admin) throws Exception {
         try {
-            return admin.describeMetadataQuorum().quorumInfo().get();
+            return QuorumQuery.describe(admin);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
                 throw new Cli.Exit(
@@ -197,8 +199,8 @@ final class VoterChange {
         LocalNode node = cluster.node(id);
         NodePorts.requireFree(List.of(node.spec), NodePorts.KEEP_DATA_ADVICE);
         NodePorts.requireFreeBehindLinks(cluster, List.of(node.spec), NodePorts.KEEP_DATA_ADVICE);
-        cluster.links().addNewNodes(cluster.shape(), common);
-        new NodeStart(settings, common, List.of(node)).run(List.of(node), LIMIT);
+        cluster.links().addNewNodes(cluster.shape(), session);
+        new NodeStart(settings, session, List.of(node)).run(List.of(node), LIMIT);
         Uuid directory = Uuid.fromString(node.directoryId());
         awaitObserver(admin, node, directory);
         RaftVoterEndpoint endpoint =
@@ -228,7 +230,7 @@ final class VoterChange {
     }
 
     private void report(String change, LocalNode node, Uuid directory) {
-        common.emit("voter", "node", node.id, "change", change, "directoryId", directory.toString());
-        common.print(node.name + " " + change + " as a voter (directory ID " + directory + ")");
+        session.emit("voter", "node", node.id, "change", change, "directoryId", directory.toString());
+        session.print(node.name + " " + change + " as a voter (directory ID " + directory + ")");
     }
 }

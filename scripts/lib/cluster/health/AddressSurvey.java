@@ -14,9 +14,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ClusterChoice;
@@ -24,6 +22,7 @@ import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.observer.QuorumQuery;
 
 /** Asks each bootstrap address and each advertised address which cluster and which quorum it belongs to. */
 final class AddressSurvey {
@@ -41,7 +40,7 @@ final class AddressSurvey {
     AddressSurvey(HealthConnection connection, NodeView reference, ExecutorService executor) {
         this.reference = reference;
         this.executor = executor;
-        clients = connection.common().clients();
+        clients = connection.cluster().clients();
         timeoutMs = connection.requestTimeoutMs();
     }
 
@@ -142,8 +141,7 @@ final class AddressSurvey {
         }
 
         private Optional<QuorumSample> describeQuorum() throws NodeClient.Failure, InterruptedException {
-            var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
-            var response = (DescribeQuorumResponse) client.send(new DescribeQuorumRequest.Builder(request), timeoutMs);
+            var response = (DescribeQuorumResponse) client.send(QuorumQuery.request(), timeoutMs);
             return Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())
                     ? Optional.of(QuorumSample.of(response.data())).filter(QuorumSample::isFollowed)
                     : Optional.empty();

@@ -65,7 +65,7 @@ final class ConfiguredControllers {
 
     /** A rejection counts too, because the controllers may not accept the credentials for the brokers. */
     private boolean responds(Node node) {
-        return !NodeClient.check(connection.common().clients(), node, connection.requestTimeoutMs())
+        return !NodeClient.check(connection.cluster().clients(), node, connection.requestTimeoutMs())
                 .hasFailed();
     }
 }

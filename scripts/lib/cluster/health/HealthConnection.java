@@ -3,11 +3,10 @@ package scripts.lib.cluster.health;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ClusterConnection;
 
 /**
  * Creates the clients of a health check, with timeouts that suit the cluster.
@@ -19,7 +18,7 @@ import scripts.lib.core.connection.Clients;
  * @param addresses the address of a broker that has responded
  * @param firstResponse the time that the first broker took
  */
-record HealthConnection(Cli.Common common, String addresses, Duration firstResponse) {
+record HealthConnection(ClusterConnection cluster, String addresses, Duration firstResponse) {
     private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration MIN_OBSERVATION_LIMIT = Duration.ofSeconds(10);
     private static final int REQUESTS_PER_TIMEOUT = 10;
@@ -30,7 +29,7 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
 
     /** Returns how long one node may take to respond. */
     int requestTimeoutMs() {
-        int shareMs = toMillis(common.options.timeout.dividedBy(REQUESTS_PER_TIMEOUT));
+        int shareMs = toMillis(cluster.timeout().dividedBy(REQUESTS_PER_TIMEOUT));
         int measuredMs = toMillis(firstResponse.multipliedBy(SLOWDOWN_TOLERATED));
         return limit(Math.max(toMillis(MIN_REQUEST_TIMEOUT), Math.max(shareMs, measuredMs)));
     }
@@ -42,21 +41,21 @@ record HealthConnection(Cli.Common common, String addresses, Duration firstRespo
 
     /** Returns {@code --timeout}, which limits a request together with its retries. */
     int totalTimeoutMs() {
-        return toMillis(common.options.timeout);
+        return toMillis(cluster.timeout());
     }
 
     /** Returns how long to watch a quorum that keeps electing new leaders. An undisturbed observation ends sooner. */
     Duration observationLimit() {
-        return Collections.max(List.of(common.options.timeout, MIN_OBSERVATION_LIMIT));
+        return Collections.max(List.of(cluster.timeout(), MIN_OBSERVATION_LIMIT));
     }
 
     KafkaTools tools() {
-        return new KafkaTools(common.clients().addresses(), Optional.ofNullable(common.options.commandConfig));
+        return new KafkaTools(cluster.clients().addresses(), cluster.clientFile());
     }
 
     /** The caller closes the client. */
     Admin newAdmin() {
-        Properties properties = common.client(
+        Properties properties = cluster.client(
                 "bootstrap.servers",
                 addresses,
                 "default.api.timeout.ms",

@@ -17,8 +17,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
 import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.LabCluster;
@@ -53,24 +53,25 @@ public final class HealthQuery {
     }
 
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
-    public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
+    public static ClusterHealth run(ClusterConnection cluster, Optional<Integer> nodeToRestart, Path dataDir)
+            throws Exception {
         try {
-            return observe(common, nodeToRestart, dataDir);
+            return observe(cluster, nodeToRestart, dataDir);
         } catch (ClusterChoice.Ambiguous e) {
             return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e.choice));
         }
     }
 
-    private static ClusterHealth observe(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir)
+    private static ClusterHealth observe(ClusterConnection cluster, Optional<Integer> nodeToRestart, Path dataDir)
             throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
-        try (ClusterObserver observer = ClusterObserver.open(common.clients(), ClusterObserver.Scope.QUORUM)) {
+        try (ClusterObserver observer = ClusterObserver.open(cluster.clients(), ClusterObserver.Scope.QUORUM)) {
             // The first broker may be isolated. The quorum is then late, and the observer finds a current one.
             Node source = observer.await(ClusterState::isConclusive, SOURCE_SEARCH_LIMIT).usableBrokers().stream()
                     .findFirst()
                     .orElse(observer.contact.node());
             HealthConnection connection = new HealthConnection(
-                    common, Endpoint.address(source), Duration.ofMillis(observer.contact.handshakeMs()));
+                    cluster, Endpoint.address(source), Duration.ofMillis(observer.contact.handshakeMs()));
             Admin admin = connection.newAdmin();
             try {
                 ConnectedAdmin.turnTo(admin, source, connection.totalTimeoutMs());

@@ -6,11 +6,11 @@ import java.util.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.connection.NetworkClients;
 import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.util.AwakeClock;
 
 /**
@@ -32,7 +32,6 @@ final class LeaderLink {
     /** A host that is gone, as in Docker, doesn't refuse a connection. */
     private static final int CONNECT_TIMEOUT_MS = 2_000;
 
-    private static final TopicPartition METADATA_LOG = new TopicPartition("__cluster_metadata", 0);
     private static final AtomicInteger CONNECTIONS = new AtomicInteger();
 
     /** What is asked: a controller, or a broker that forwards, for the quorum's leader; a broker for metadata. */
@@ -128,7 +127,7 @@ final class LeaderLink {
             List<String> topics = owner.topics().isEmpty() ? null : List.copyOf(owner.topics());
             return new MetadataRequest.Builder(topics, false);
         }
-        return new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(METADATA_LOG));
+        return QuorumQuery.request();
     }
 
     /** Takes what the client's last poll has brought: an answer, the end of the connection, or nothing for too long. */

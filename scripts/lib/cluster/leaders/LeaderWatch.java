@@ -25,10 +25,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.util.AwakeClock;
+import scripts.lib.core.util.Reporter;
 
 /**
  * Sees each change of controller, leader and ISR within about 10 ms. It holds a connection to each controller and
@@ -47,7 +50,8 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     /** Each partition adds this much to the time between two requests to a broker, which spares a large cluster. */
     private static final long INTERVAL_PER_PARTITION_NANOS = MS / 10;
 
-    private final Cli.Common common;
+    private final ClusterConnection connection;
+    private final Reporter reporter;
     private final Set<String> topics;
     private final boolean internal;
     final List<LeaderLink> links = new ArrayList<>();
@@ -69,18 +73,19 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private volatile long shortestInterval = FAST;
 
     /** @param topics to watch; empty for all, with Kafka's own if internal is set */
-    public LeaderWatch(Cli.Common common, Set<String> topics, boolean internal) {
-        this.common = common;
+    public LeaderWatch(ClusterConnection connection, Reporter reporter, Set<String> topics, boolean internal) {
+        this.connection = connection;
+        this.reporter = reporter;
         this.topics = topics;
         this.internal = internal;
-        isUnread = new BrokenPipeDetector(common.out, common.json)::isBroken;
+        isUnread = new BrokenPipeDetector(reporter.out(), reporter.isJson())::isBroken;
     }
 
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
     public boolean watch() throws Exception {
-        roundTrip = RoundTrip.measure(common.clients());
-        try (Admin admin = common.admin();
-                NetworkClient opened = LeaderLink.client(common.client(), roundTrip)) {
+        roundTrip = RoundTrip.measure(connection.clients());
+        try (Admin admin = connection.admin();
+                NetworkClient opened = LeaderLink.client(connection.client(), roundTrip)) {
             client = opened;
             var cluster = admin.describeCluster();
             clusterId = cluster.clusterId().get();
@@ -117,16 +122,13 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     }
 
     private void addControllers(Admin admin) throws InterruptedException {
-        DescribeMetadataQuorumOptions options =
-                new DescribeMetadataQuorumOptions().timeoutMs(roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
         try {
-            QuorumInfo quorum =
-                    admin.describeMetadataQuorum(options).quorumInfo().get();
+            QuorumInfo quorum = QuorumQuery.describe(admin, roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
             quorum.nodes().values().forEach(this::addController);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {
                 direct = false; // and no broker is asked for it instead
-                common.say("This cluster reports no KRaft quorum, so controller elections won't be" + " shown.");
+                reporter.say("This cluster reports no KRaft quorum, so controller elections won't be" + " shown.");
                 return;
             }
             if (e.getCause() instanceof ClusterAuthorizationException) {
@@ -135,8 +137,9 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                         "You aren't authorized to describe the metadata quorum. Grant your principal the DESCRIBE"
                                 + " permission on the cluster.");
             }
-            common.say("Couldn't get the controllers' addresses from an active controller. The brokers will be queried"
-                    + " instead, so elections will take longer to detect.");
+            reporter.say(
+                    "Couldn't get the controllers' addresses from an active controller. The brokers will be queried"
+                            + " instead, so elections will take longer to detect.");
         }
     }
 
@@ -229,7 +232,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                 takenPorts.remove(id);
                 see(id, metadata);
             } else if (takenPorts.add(id)) {
-                common.say("Another cluster responds on the port of node %d, so that node is ignored.", id);
+                reporter.say("Another cluster responds on the port of node %d, so that node is ignored.", id);
             }
         } else if (!takenPorts.contains(id)) {
             see(link, ((DescribeQuorumResponse) response).data());
@@ -252,7 +255,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void found(LeaderLink link) {
-        if (link.kind == LeaderLink.Kind.CONTROLLER) common.emit("voter-back", "node", link.node.id());
+        if (link.kind == LeaderLink.Kind.CONTROLLER) reporter.emit("voter-back", "node", link.node.id());
     }
 
     void see(LeaderLink link, DescribeQuorumResponseData answer) {
@@ -288,7 +291,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         for (MetadataResponse.TopicMetadata topic : metadata.topicMetadata()) {
             partitionsPerResponse += topic.partitionMetadata().size();
             if (topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION && missingTopics.add(topic.topic())) {
-                common.say("Topic %s doesn't exist. It will be shown if it is created.", topic.topic());
+                reporter.say("Topic %s doesn't exist. It will be shown if it is created.", topic.topic());
             }
             if (topics.isEmpty() && topic.isInternal() && !internal) continue;
             for (MetadataResponse.PartitionMetadata partition : topic.partitionMetadata()) {
@@ -308,14 +311,14 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void controller(int node, int epoch, Instant at) {
-        common.emit(new ControllerEvent(node, (long) epoch, at));
+        reporter.emit(new ControllerEvent(node, (long) epoch, at));
         String none = "no active controller" + (epoch < 0 ? "" : " after epoch " + epoch);
         print(node < 0 ? none : "controller " + node + " epoch " + epoch);
     }
 
     @Override
     public void leader(TopicPartition partition, LeaderView.Leader leader) {
-        common.emit(new LeaderEvent(
+        reporter.emit(new LeaderEvent(
                 partition.topic(),
                 partition.partition(),
                 leader.node(),
@@ -329,6 +332,6 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     }
 
     private void print(String change) {
-        if (!common.json) common.out.println(Cli.timestamp() + " " + change);
+        if (!reporter.isJson()) reporter.out().println(Cli.timestamp() + " " + change);
     }
 }

@@ -25,9 +25,11 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.core.util.Reporter;
 
 /**
  * Checks everything that clients ask of a cluster, in parallel and each with a timeout.
@@ -69,7 +71,8 @@ public class Probe {
     private static final Duration DELETE_WITHIN = Duration.ofSeconds(12);
     private static final long RETRY_PAUSE_MS = 200;
 
-    private final Cli.Common common;
+    private final ClusterConnection connection;
+    private final Reporter reporter;
     private final String topic;
     private final Duration checkTimeout;
     private final boolean all;
@@ -85,8 +88,9 @@ public class Probe {
      * @param topic to produce to; null for a temporary one
      * @param all whether checks with side effects are included
      */
-    public Probe(Cli.Common common, String topic, Duration checkTimeout, boolean all) {
-        this.common = common;
+    public Probe(ClusterConnection connection, Reporter reporter, String topic, Duration checkTimeout, boolean all) {
+        this.connection = connection;
+        this.reporter = reporter;
         this.topic = topic;
         this.checkTimeout = checkTimeout;
         this.all = all;
@@ -100,15 +104,15 @@ public class Probe {
      */
     public List<ProbeAnswer> run() throws Exception {
         String addresses;
-        try (Contact contact = Contact.withBroker(common.clients())) {
+        try (Contact contact = Contact.withBroker(connection.clients())) {
             addresses = Endpoint.address(contact.node());
         }
-        RoundTrip roundTrip = RoundTrip.measure(common.clients().with(Map.of("bootstrap.servers", addresses)));
+        RoundTrip roundTrip = RoundTrip.measure(connection.clients().with(Map.of("bootstrap.servers", addresses)));
 
         // Each check has new clients, and some also connect to a coordinator or wait for another check.
         Duration timeout = checkTimeout.plusMillis(2L * roundTrip.forHandshakeMs(0));
-        clients = new ProbeClients(common, addresses, timeout, this::admin);
-        metadata = new ProbeMetadata(timeout, common.clients(), roundTrip);
+        clients = new ProbeClients(connection, addresses, timeout, this::admin);
+        metadata = new ProbeMetadata(timeout, connection.clients(), roundTrip);
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
                 clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));
@@ -127,7 +131,7 @@ public class Probe {
         } finally {
             cleanUp();
         }
-        answers.forEach(answer -> common.emit("probe", answer.fields()));
+        answers.forEach(answer -> reporter.emit("probe", answer.fields()));
         return answers;
     }
 
@@ -164,8 +168,8 @@ public class Probe {
 
     private void requireDescribed(ProbeAnswer answer) throws IOException {
         if (answer.isOk()) return;
-        common.requireReachable();
-        throw common.unreachable(
+        connection.requireReachable();
+        throw connection.unreachable(
                 answer.failedWith("AuthenticationException")
                         ? answer.detail()
                         : "the request to describe the cluster failed with " + answer.error() + " (" + answer.detail()
@@ -179,11 +183,11 @@ public class Probe {
         boolean exists = topic != null && metadata.has(topic);
         String target = exists ? topic : own;
         boolean create = metadata.hasController && !exists;
-        if (create && topic != null) common.say("Using a temporary topic, because %s.", absence());
+        if (create && topic != null) reporter.say("Using a temporary topic, because %s.", absence());
         Future<List<ProbeAnswer>> creation =
                 clients.ask("create topic", admin -> create ? create(admin) : validateCreation(admin));
         boolean isCreated = create && creation.get().get(0).isOk();
-        if (isCreated && topic == null) common.say("%s", OF_ITS_OWN);
+        if (isCreated && topic == null) reporter.say("%s", OF_ITS_OWN);
         boolean writable = exists || isCreated;
         String subject = writable ? target : metadata.anyTopic();
         ProbeRecords records = new ProbeRecords(clients, MARK, writable ? metadata.led(target) : List.of());
@@ -347,7 +351,7 @@ public class Probe {
             deleted.addAll(awaitDeletions(admin.deleteConsumerGroups(groups).deletedGroups()));
         }
         if (!deleted.isEmpty()) {
-            common.say(
+            reporter.say(
                     "Deleted the temporary topics and groups that an earlier probe left behind: %s.",
                     String.join(", ", deleted));
         }
@@ -372,7 +376,7 @@ public class Probe {
     private void cleanUp() throws InterruptedException {
         interrupted = Thread.interrupted();
         if (!clients.end()) {
-            common.say("One of the probe's Kafka clients didn't close in time.");
+            reporter.say("One of the probe's Kafka clients didn't close in time.");
         }
 
         if (joining) deleteGroup();
@@ -383,9 +387,9 @@ public class Probe {
     private void deleteTopic() {
         ProbeAnswer deleted = delete(admin -> admin.deleteTopics(List.of(own)).all());
         if (deleted.failedWith("TopicDeletionDisabled")) {
-            common.say("The temporary topic %s remains, because this cluster doesn't allow deleting topics.", own);
+            reporter.say("The temporary topic %s remains, because this cluster doesn't allow deleting topics.", own);
         } else if (!deleted.isOk() && !deleted.failedWith("UnknownTopic")) {
-            common.say(
+            reporter.say(
                     "Couldn't delete the temporary topic %s (%s). A later probe will delete it.", own, deleted.error());
         }
     }
@@ -393,7 +397,7 @@ public class Probe {
     /** Deletes the group. Where a dead node in the ISR made the join hang, that works once the node is fenced. */
     private void deleteGroup() {
         if (!metadata.hasController) {
-            common.say(
+            reporter.say(
                     "The temporary group %s may appear once the quorum recovers. A later probe will delete it.", own);
             return;
         }
@@ -410,7 +414,7 @@ public class Probe {
                         admin.removeMembersFromConsumerGroup(own, everybody).all());
             }
             if (deleted.failedWith("AuthorizationException") || System.nanoTime() - began >= DELETE_WITHIN.toNanos()) {
-                common.say("Couldn't delete the temporary group %s (%s), so it may remain.", own, deleted.error());
+                reporter.say("Couldn't delete the temporary group %s (%s), so it may remain.", own, deleted.error());
                 return;
             }
             Utils.sleep(RETRY_PAUSE_MS);

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.util.Daemons;
 
 /** Asks questions in parallel, each with a timeout, through clients that do not retry beyond it. */
@@ -21,14 +22,14 @@ final class ProbeClients {
     }
 
     final Duration timeout;
-    private final Cli.Common common;
+    private final ClusterConnection cluster;
     private final String bootstrap;
     private final Function<Properties, Admin> admins;
     private final ExecutorService pool = Executors.newCachedThreadPool(Daemons.named("probe"));
 
     /** @param admins makes the client for a question */
-    ProbeClients(Cli.Common common, String bootstrap, Duration timeout, Function<Properties, Admin> admins) {
-        this.common = common;
+    ProbeClients(ClusterConnection cluster, String bootstrap, Duration timeout, Function<Properties, Admin> admins) {
+        this.cluster = cluster;
         this.bootstrap = bootstrap;
         this.timeout = timeout;
         this.admins = admins;
@@ -103,7 +104,7 @@ final class ProbeClients {
     }
 
     Properties properties(Object... pairs) throws IOException {
-        Properties properties = common.client(pairs);
+        Properties properties = cluster.client(pairs);
         BOUNDED.forEach(property -> properties.put(property, "" + timeout.toMillis()));
         properties.putAll(Map.of(
                 "bootstrap.servers", bootstrap,

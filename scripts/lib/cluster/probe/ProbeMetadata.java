@@ -13,6 +13,7 @@ import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.observer.QuorumQuery;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {
@@ -98,8 +99,7 @@ final class ProbeMetadata {
      */
     ProbeDetail describeQuorum(Admin admin) throws Exception {
         int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(3_000));
-        DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(patience);
-        QuorumInfo quorum = admin.describeMetadataQuorum(options).quorumInfo().get();
+        QuorumInfo quorum = QuorumQuery.describe(admin, patience);
         int voters = quorum.voters().size();
         long followers = QuorumSample.ofVoters(quorum).followers().size();
         hasController = QuorumSample.ofVoters(quorum).isFollowed();

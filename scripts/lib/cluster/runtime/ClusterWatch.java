@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.leaders.LeaderWatch;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.Await;
@@ -78,9 +79,9 @@ public class ClusterWatch {
      * @param ended gets a sentence when another node has ended
      */
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
-        Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
-        leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        Cli.Common connection = cluster.connection("watch-isr", ExperimentCluster.quiet(), cluster.common.listener);
+        Session session = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
+        leaders = new LeaderWatch(session, session, Set.copyOf(topics), false);
+        Session connection = cluster.connection("watch-isr", ExperimentCluster.quiet(), cluster.session.listener());
         isrs = newWatcher(connection);
         Watcher.Listener events = new IsrEvents(connection::emit) {
             @Override
@@ -119,7 +120,7 @@ public class ClusterWatch {
         Event event = new Event(fields);
         if (event.type().equals("controller") && event.id("controller") >= 0)
             elections.putIfAbsent(event.whole("epoch"), Event.instant(event.at()));
-        cluster.common.listener.accept(fields);
+        cluster.session.listener().accept(fields);
     }
 
     /** Returns how long ago the controller of an epoch was elected; zero if only a snapshot has shown it so far. */
@@ -221,14 +222,14 @@ public class ClusterWatch {
         });
     }
 
-    private Watcher newWatcher(Cli.Common connection) {
+    private Watcher newWatcher(Session connection) {
         var settings = new WatchSettings(Set.copyOf(topics), false, ISR_INTERVAL, false, true);
         return new Watcher(connection::clients, settings);
     }
 
     private boolean isReachable() {
         try {
-            cluster.common.requireReachable();
+            cluster.session.requireReachable();
             return true;
         } catch (Cli.Exit unreachable) {
             return false;

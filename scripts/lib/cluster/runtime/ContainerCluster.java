@@ -9,13 +9,15 @@ import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.cli.Session;
+import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.os.DockerCommand;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.PortOwner;
@@ -33,8 +35,8 @@ public class ContainerCluster extends ExperimentCluster {
     private boolean containersMade;
     private String timeouts;
 
-    public ContainerCluster(Settings settings, Cli.Common common, Messages words) {
-        super(settings, common, words);
+    public ContainerCluster(Settings settings, Session session, Messages words) {
+        super(settings, session, words);
     }
 
     /** Returns what runs: the containers if one of them is up, else the processes. */
@@ -81,7 +83,7 @@ public class ContainerCluster extends ExperimentCluster {
     @Override
     public void up(Consumer<String> report) throws Exception {
         long began = System.nanoTime();
-        common.useOnly(Cli.Common.LAB_NODES, common.options.commandConfig);
+        session.useOnly(LabCluster.DEFAULT_ADDRESSES, session.clientFile().orElse(null));
         unpack();
         List<Target> before = Docker.containers();
         found = before.stream().anyMatch(n -> n.state() != Target.State.DOWN);
@@ -95,7 +97,7 @@ public class ContainerCluster extends ExperimentCluster {
         requirePorts(before);
         requireCompose(before);
         up = true; // from here on there is something to end
-        common.say("%s", words.text("containers.starting"));
+        session.say("%s", words.text("containers.starting"));
         try {
             compose("up", "-d", "--no-recreate", "--wait");
         } catch (Cli.Exit e) {
@@ -240,7 +242,7 @@ public class ContainerCluster extends ExperimentCluster {
 
     @Override
     public Access access() {
-        return new Access(RuntimeKind.DOCKER, NodesFolder.defaultDataDir(), null, null);
+        return new Access(RuntimeKind.DOCKER, DataDirs.defaultDataDir(), null, null);
     }
 
     @Override
@@ -259,7 +261,7 @@ public class ContainerCluster extends ExperimentCluster {
         }
 
         if (isFailed) {
-            common.say("%s", words.text("containers.kept"));
+            session.say("%s", words.text("containers.kept"));
         }
     }
 

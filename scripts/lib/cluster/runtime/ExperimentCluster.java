@@ -21,7 +21,9 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ConnectionOptions;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.core.util.Await;
 import scripts.lib.steps.killnode.Access;
@@ -50,7 +52,7 @@ public abstract class ExperimentCluster {
     }
 
     /** Its listener gets all events of the experiment. */
-    public final Cli.Common common;
+    public final Session session;
 
     public final Settings settings;
     public final Messages words;
@@ -62,9 +64,9 @@ public abstract class ExperimentCluster {
     private ClusterRoles roles = ClusterRoles.CLASSIC;
     private boolean isSilent;
 
-    protected ExperimentCluster(Settings settings, Cli.Common common, Messages words) {
+    protected ExperimentCluster(Settings settings, Session session, Messages words) {
         this.settings = settings;
-        this.common = common;
+        this.session = session;
         this.words = words;
     }
 
@@ -75,12 +77,12 @@ public abstract class ExperimentCluster {
 
     /** Returns where the steps that break and use the cluster say what they do. */
     public PrintWriter err() {
-        return isSilent ? quiet() : common.err;
+        return isSilent ? quiet() : session.err();
     }
 
     /** Keeps other experiments off the nodes. Returns null for a cluster of the user's own, which may have several. */
     public RunLock reserve() throws IOException, InterruptedException {
-        String user = "a " + common.spec.name() + " run that writes to " + settings.run;
+        String user = "a " + session.commandName() + " run that writes to " + settings.run;
         return switch (settings.runtime) {
             case EMBEDDED -> LocalCluster.reserve(settings.dataDir, user);
             case DOCKER -> RunLock.ofContainers(user);
@@ -121,7 +123,7 @@ public abstract class ExperimentCluster {
 
     /** Says that what this started still runs, and the command that ends it. */
     public void nameEnd() {
-        common.say("%s", words.text("ended.running", endCommand()));
+        session.say("%s", words.text("ended.running", endCommand()));
     }
 
     /** Ends what this started. After a failure, it keeps all data. */
@@ -152,9 +154,9 @@ public abstract class ExperimentCluster {
 
     /** Asks the running cluster who is a broker and who votes. */
     public void askRoles() throws Exception {
-        try (Admin admin = common.admin()) {
+        try (Admin admin = session.admin()) {
             Set<Integer> brokers = isFound() ? unfencedBrokers(admin) : startedBrokers(admin);
-            Set<Integer> voters = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
+            Set<Integer> voters = QuorumQuery.describe(admin).voters().stream()
                     .map(QuorumInfo.ReplicaState::replicaId)
                     .collect(Collectors.toCollection(TreeSet::new));
             roles = new ClusterRoles(brokers, voters);
@@ -173,7 +175,7 @@ public abstract class ExperimentCluster {
 
     /** Returns the brokers of a cluster that the experiment has started itself. */
     protected Set<Integer> startedBrokers(Admin admin) throws ExecutionException, InterruptedException {
-        return registeredBrokers(admin, common.options.timeout);
+        return registeredBrokers(admin, session.timeout());
     }
 
     /** Right after the start, the broker that responds may not know yet that the others have been unfenced. */
@@ -254,13 +256,13 @@ public abstract class ExperimentCluster {
      *
      * @param command the source that the step's events name
      */
-    public Cli.Common connection(String command, PrintWriter err, Consumer<Map<String, Object>> listener) {
-        return common.forStep(command, err, listener).withTimeoutOfAtLeast(ConnectionOptions.DEFAULT_TIMEOUT);
+    public Session connection(String command, PrintWriter err, Consumer<Map<String, Object>> listener) {
+        return session.forStep(command, err, listener).withTimeoutOfAtLeast(ConnectionOptions.DEFAULT_TIMEOUT);
     }
 
     /** Returns how long the scenario waits for a condition. A longer --timeout extends that time. */
     public Duration patience() {
-        return Collections.max(List.of(PATIENCE, common.options.timeout));
+        return Collections.max(List.of(PATIENCE, session.timeout()));
     }
 
     /** Returns what knows its nodes' processes or containers. */
@@ -270,9 +272,9 @@ public abstract class ExperimentCluster {
 
     /** The user's own commands get exactly the time that --timeout gives them. */
     public NodeControl control() throws Exception {
-        Cli.Common step = isExternal()
-                ? common.forStep("kill-node", err(), common.listener)
-                : connection("kill-node", err(), common.listener);
+        Session step = isExternal()
+                ? session.forStep("kill-node", err(), session.listener())
+                : connection("kill-node", err(), session.listener());
         return new NodeControl(access(), step);
     }
 
@@ -281,8 +283,8 @@ public abstract class ExperimentCluster {
         Access access = access();
         List<String> arguments =
                 new ArrayList<>(nodes.stream().map(String::valueOf).toList());
-        arguments.addAll(options("--bootstrap-server", common.options.bootstrapServer));
-        arguments.addAll(options("--command-config", common.options.commandConfig));
+        arguments.addAll(options("--bootstrap-server", session.addresses()));
+        arguments.addAll(options("--command-config", session.clientFile().orElse(null)));
         arguments.addAll(
                 switch (access.kind()) {
                     case EMBEDDED -> options("--runtime", access.kind(), "--data-dir", access.dataDir());
@@ -294,7 +296,7 @@ public abstract class ExperimentCluster {
 
     /** Passes an event of the experiment itself to the listener. */
     public void emit(Record event) {
-        common.listener.accept(Cli.newEvent(common.spec.name(), event));
+        session.listener().accept(Cli.newEvent(session.commandName(), event));
     }
 
     /** Waits for a condition that a text names, as long as a task works on which it depends. */

@@ -6,29 +6,28 @@ import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Session;
 
 /** A cluster that runs, as one of the user's own: never started or ended, only its nodes are broken and restored. */
 public final class FoundCluster extends ExperimentCluster {
     private static final long TIME_TO_STOP_MS = 5_000;
 
-    public FoundCluster(Settings settings, Cli.Common common, Messages words) {
-        super(settings, common, words);
+    public FoundCluster(Settings settings, Session session, Messages words) {
+        super(settings, session, words);
         found = true;
     }
 
     /** Names the cluster whose nodes will be broken, and whoever reads it has time to think better of it. */
-    public static void announce(Cli.Common common, Messages words, boolean isTerminal) throws Exception {
-        try (Admin admin = common.admin()) {
+    public static void announce(Session session, Messages words, boolean isTerminal) throws Exception {
+        try (Admin admin = session.admin()) {
             DescribeClusterResult cluster = admin.describeCluster();
             String id = cluster.clusterId().get();
-            common.say("%s", words.text("external.breaks", common.spec.name(), common.options.bootstrapServer, id));
-            common.connectTo(
-                    withAll(common.options.bootstrapServer, cluster.nodes().get()));
+            session.say("%s", words.text("external.breaks", session.commandName(), session.addresses(), id));
+            session.connectTo(withAll(session.addresses(), cluster.nodes().get()));
         }
         if (isTerminal) {
-            common.say("%s", words.text("external.time", TIME_TO_STOP_MS / 1000));
+            session.say("%s", words.text("external.time", TIME_TO_STOP_MS / 1000));
             Thread.sleep(TIME_TO_STOP_MS);
         }
     }
@@ -43,7 +42,7 @@ public final class FoundCluster extends ExperimentCluster {
 
     @Override
     public String command() {
-        return words.text("external.command", common.options.bootstrapServer);
+        return words.text("external.command", session.addresses());
     }
 
     @Override

@@ -3,7 +3,7 @@ package scripts.lib.cluster.runtime;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.steps.killnode.Access;
@@ -19,15 +19,15 @@ import scripts.lib.steps.killnode.Target;
 public final class NodeControl {
     private static final String SOURCE = "kill-node";
 
-    private final Cli.Common common;
+    private final Session session;
     private final Injector injector;
 
     /** If the nodes are local, the command's other clients connect to them from now on. */
-    public NodeControl(Access access, Cli.Common common) throws Exception {
-        this.common = common;
-        injector = access.open(common.options.timeout, common.options::useLocalCluster, common::clients);
+    public NodeControl(Access access, Session session) throws Exception {
+        this.session = session;
+        injector = access.open(session.timeout(), session::useLocalCluster, session::clients);
         if (!access.isExternal()) {
-            common.useOnly(injector.addresses(), common.options.commandConfig);
+            session.useOnly(injector.addresses(), session.clientFile().orElse(null));
         }
     }
 
@@ -45,11 +45,11 @@ public final class NodeControl {
             @Override
             public void beforeFault(Plan plan) {
                 if (forecast == null) {
-                    common.say("About to " + plan.describe());
+                    session.say("About to " + plan.describe());
                 } else {
                     forecast.accept(plan.effects());
                 }
-                common.requireWritableEvents();
+                session.requireWritableEvents();
             }
 
             @Override
@@ -62,7 +62,7 @@ public final class NodeControl {
                 Target node = done.node();
                 String mode = fault.mode().toString();
                 Boolean confirmed = runtime().kind() == RuntimeKind.EXTERNAL ? true : null;
-                common.emitAs(
+                session.emitAs(
                         SOURCE,
                         new FaultEvent(
                                 node.id(), node.name(), mode, runtime().name(), done.at(), null, null, confirmed));
@@ -82,7 +82,7 @@ public final class NodeControl {
             public void onRestored(Injector.Done done) {
                 Target node = done.node();
                 restored.add(node.id());
-                common.emitAs(
+                session.emitAs(
                         SOURCE,
                         new RestoredEvent(node.id(), node.name(), runtime().name(), done.at()));
             }

@@ -6,13 +6,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.steps.killnode.RuntimeKind;
 
@@ -25,8 +26,8 @@ public final class PrivateCluster extends ProcessCluster {
 
     private final RunLock lock;
 
-    private PrivateCluster(Settings settings, RunLock lock, Cli.Common common, Messages words) {
-        super(settings, Set.of(), common, words);
+    private PrivateCluster(Settings settings, RunLock lock, Session session, Messages words) {
+        super(settings, Set.of(), session, words);
         this.lock = lock;
     }
 
@@ -34,14 +35,14 @@ public final class PrivateCluster extends ProcessCluster {
      * Reserves the first numbered directory that neither a running command nor a kept cluster occupies. If a killed
      * command has left nodes there, starting the cluster removes them.
      */
-    public static PrivateCluster in(Path parent, Timeouts timeouts, Path run, Cli.Common common, Messages words)
+    public static PrivateCluster in(Path parent, Timeouts timeouts, Path run, Session session, Messages words)
             throws IOException, InterruptedException {
         for (int number = 1; number <= MAX_DIRECTORIES; number++) {
             Path dataDir = parent.resolve("cluster-" + number);
-            Optional<RunLock> lock = tryReserve(dataDir, "a " + common.spec.name() + " run that writes to " + run);
+            Optional<RunLock> lock = tryReserve(dataDir, "a " + session.commandName() + " run that writes to " + run);
             if (lock.isPresent()) {
                 Settings settings = new Settings(RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, run);
-                return new PrivateCluster(settings, lock.get(), common, words);
+                return new PrivateCluster(settings, lock.get(), session, words);
             }
         }
         throw new Cli.Exit(Cli.REFUSED, "Too many clusters are kept in " + parent + ". Delete some.");
@@ -72,15 +73,15 @@ public final class PrivateCluster extends ProcessCluster {
     }
 
     @Override
-    ClusterOptions prepare(Consumer<String> report) throws Exception {
-        ClusterOptions options = super.prepare(report);
+    ClusterSettings prepare(Consumer<String> report) throws Exception {
+        ClusterSettings options = super.prepare(report);
         options.avoidsDefaultPorts = true;
         new RunData(new LocalCluster(settings.dataDir())).begin(settings.run());
         return options;
     }
 
     @Override
-    void choosePorts(ClusterOptions options, Consumer<String> report) {
+    void choosePorts(ClusterSettings options, Consumer<String> report) {
         // The start chooses the ports, because it can retry if another cluster claims them first.
     }
 
@@ -100,6 +101,6 @@ public final class PrivateCluster extends ProcessCluster {
 
     @Override
     public String endCommand() {
-        return NodesFolder.command(settings.dataDir(), "delete");
+        return DataDirs.command(settings.dataDir(), "delete");
     }
 }

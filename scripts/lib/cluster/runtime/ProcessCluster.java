@@ -23,26 +23,27 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.ClusterLinks;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.ClusterShape;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.EmbeddedCluster;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeEnd;
 import scripts.lib.cluster.embedded.NodePorts;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Session;
 
 /** JVMs on this machine: three, or what 'cluster up' made. */
 public class ProcessCluster extends ExperimentCluster {
     public BrokerProperties brokerProperties = new BrokerProperties();
 
     private EmbeddedCluster cluster;
-    private Cli.Common ofCluster;
+    private Session ofCluster;
     private final Set<String> topics;
     private volatile boolean changing;
     private boolean hasLinks;
@@ -54,8 +55,8 @@ public class ProcessCluster extends ExperimentCluster {
      * @param topics that experiments of this kind create, by which what they have left is known; none if the folder is
      *     theirs alone, and is emptied first
      */
-    public ProcessCluster(Settings settings, Set<String> topics, Cli.Common common, Messages words) {
-        super(settings, common, words);
+    public ProcessCluster(Settings settings, Set<String> topics, Session session, Messages words) {
+        super(settings, session, words);
         this.topics = topics;
     }
 
@@ -141,7 +142,7 @@ public class ProcessCluster extends ExperimentCluster {
     @Override
     public void up(Consumer<String> report) throws Exception {
         releasePorts();
-        ClusterOptions options = prepare(report);
+        ClusterSettings options = prepare(report);
         if (options.fresh || !local().hasData()) choosePorts(options, report);
         EmbeddedCluster.Up done;
         try {
@@ -154,7 +155,7 @@ public class ProcessCluster extends ExperimentCluster {
         keptPorts = NodePorts.keep(cluster.local().shape());
         found = done.ranBefore();
         newData = done.newData();
-        common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
+        session.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
         if (batchesReplication) {
             cluster.warnIfBatchingDiffers();
@@ -176,14 +177,14 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     /** Deletes what an earlier lab has left, and notes whose the data is that is made now. */
-    ClusterOptions prepare(Consumer<String> report) throws Exception {
-        ClusterOptions options = request.toOptions();
+    ClusterSettings prepare(Consumer<String> report) throws Exception {
+        ClusterSettings options = request.toOptions();
         options.timeouts = settings.timeouts().orElse(null); // a cluster that is up may have either
         options.fresh = topics.isEmpty();
         options.links = hasLinks;
         options.brokerProperties = brokerProperties;
         options.batchReplication = batchesReplication;
-        ofCluster = connection("cluster", common.err, common.listener);
+        ofCluster = connection("cluster", session.err(), session.listener());
         cluster = new EmbeddedCluster(settings.dataDir(), options, ofCluster);
         if (options.fresh) return options;
         deleteLeftData(report);
@@ -210,7 +211,7 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     /** Chooses other ports for a new cluster where the usual ones are taken, as by the cluster of another user. */
-    void choosePorts(ClusterOptions options, Consumer<String> report) {
+    void choosePorts(ClusterSettings options, Consumer<String> report) {
         int base = NodePorts.findFreeBaseFor(options.make().nodes());
         if (base == NodeSpec.clientPort(1)) return;
         options.portBase = base;
@@ -271,7 +272,7 @@ public class ProcessCluster extends ExperimentCluster {
     @Override
     public List<String> change(ClusterAction change, String node) throws Exception {
         StringWriter printed = new StringWriter();
-        ofCluster.out = new PrintWriter(printed, true);
+        ofCluster.redirectResults(new PrintWriter(printed, true));
         changing = true;
         cluster.change(change, node);
         changing = false;
@@ -292,7 +293,7 @@ public class ProcessCluster extends ExperimentCluster {
         if (changing) {
             cluster.up();
             changing = false;
-            common.say("%s", words.text("change.interrupted"));
+            session.say("%s", words.text("change.interrupted"));
         }
     }
 
@@ -318,10 +319,10 @@ public class ProcessCluster extends ExperimentCluster {
     private void sayKept() throws IOException {
         String what = newData ? "cluster.kept" : "cluster.stays";
         String command = clusterCommand(newData ? "up" : "delete");
-        common.say("%s", words.text(what, local().size(), local().dataDir, command));
+        session.say("%s", words.text(what, local().size(), local().dataDir, command));
     }
 
     private String clusterCommand(String action) {
-        return NodesFolder.command(local().dataDir, action);
+        return DataDirs.command(local().dataDir, action);
     }
 }

@@ -8,22 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.core.connection.Clients;
-import scripts.lib.core.connection.ConnectedAdmin;
-import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.util.ExitCodes;
@@ -34,12 +32,10 @@ public class Cli extends ExitCodes {
      * The output and the connection of a library command. In addition to what a standalone script has, it
      * passes events to a listener and lets a caller choose the cluster.
      */
-    public static class Common extends Output {
+    public static class Common extends Output implements Session {
         private static final Consumer<Map<String, Object>> NO_LISTENER = event -> {};
 
         public static final String LAB_NODES = LabCluster.DEFAULT_ADDRESSES;
-
-        private static final String DEFAULT_REQUEST_TIMEOUT_MS = "30000";
 
         /** A pipe, such as one from a shell's process substitution, can be read only once. */
         private static final Map<Path, Properties> PIPE_CONTENTS = new ConcurrentHashMap<>();
@@ -112,12 +108,7 @@ public class Cli extends ExitCodes {
             return runner;
         }
 
-        /**
-         * Derives the connection of one of this command's steps. It has the same cluster, client properties,
-         * timeout and secrets. The step has no stdout, and its events go only to the listener.
-         *
-         * @param source the command that the step's events name
-         */
+        @Override
         public Common forStep(String source, PrintWriter stepErr, Consumer<Map<String, Object>> stepListener) {
             Common step = new Common();
             step.spec = CommandLine.Model.CommandSpec.create().name(source);
@@ -136,9 +127,9 @@ public class Cli extends ExitCodes {
             return step;
         }
 
-        /** Raises a shorter timeout of this connection, and returns the connection. */
-        public Common withTimeoutOfAtLeast(Duration minimum) {
-            options.timeout = Collections.max(List.of(options.timeout, minimum));
+        @Override
+        public Common withTimeout(Duration timeout) {
+            options.timeout = timeout;
             return this;
         }
 
@@ -149,27 +140,17 @@ public class Cli extends ExitCodes {
                     && spec.commandLine().getParseResult().hasMatchedOption(option);
         }
 
-        /** Has the same effect as --bootstrap-server. */
+        @Override
         public void connectTo(String bootstrapServer) {
             options.bootstrapServer = bootstrapServer;
             isAddressFromCaller = true;
         }
 
-        /**
-         * Makes all clients connect to this cluster. Otherwise, the default ports would lead to the cluster in
-         * the user's home, which may have other ports.
-         *
-         * @param settings the file with the client properties, or null
-         */
+        @Override
         public void useOnly(String addresses, Path settings) {
             connectTo(addresses);
             options.commandConfig = settings;
             options.hasDefaults = true;
-        }
-
-        /** Returns the exit code and the message for an exception. */
-        public Exit exit(Throwable e) {
-            return Failures.toExit(e, options.clusterName());
         }
 
         /** Prints a sentence to stdout, unless --json is set. On a terminal, it is wrapped between words. */
@@ -185,17 +166,19 @@ public class Cli extends ExitCodes {
             say("Warning: %s has no effect, because %s.", setting, reason);
         }
 
+        @Override
         public void sayOnce(String warning) {
             if (said.add(warning)) {
                 say(warning);
             }
         }
 
+        @Override
         public void emit(String type, Object... pairs) {
             emit(type, ordered(pairs));
         }
 
-        /** Emits an event whose type follows from the record's name. See {@link EventRecords}. */
+        @Override
         public void emit(Record event) {
             emit(EventRecords.type(event), event);
         }
@@ -209,7 +192,7 @@ public class Cli extends ExitCodes {
             }
         }
 
-        /** Emits an event on behalf of another command, whose engine this command has called. */
+        @Override
         public synchronized void emitAs(String source, Record fields) {
             Map<String, Object> event = newEvent(source, fields);
             writer.execute(() -> write(event));
@@ -226,45 +209,97 @@ public class Cli extends ExitCodes {
             }
         }
 
-        /** Reads the settings again, because an experiment may have started its cluster since the last call. */
+        @Override
         public Clients clients() {
             return options.resolve(this::sayOnce);
         }
 
-        public Admin admin() {
-            return ConnectedAdmin.open(adminClients()).admin();
+        @Override
+        public Duration timeout() {
+            return options.timeout;
         }
 
-        /** Returns a client that can outlive the failure of all brokers. */
-        public Admin lastingAdmin() {
-            return ConnectedAdmin.openLasting(adminClients()).admin();
+        @Override
+        public String addresses() {
+            return options.bootstrapServer;
         }
 
-        /** An experiment may pause the client's broker later, so a request moves on after Kafka's usual timeout. */
-        private Clients adminClients() {
-            Clients clients = clients();
-            clients.properties().putIfAbsent("request.timeout.ms", DEFAULT_REQUEST_TIMEOUT_MS);
-            return clients;
+        @Override
+        public Optional<Path> clientFile() {
+            return Optional.ofNullable(options.commandConfig);
         }
 
-        /** Ends the command with the reason unless a broker responds. */
-        public void requireReachable() {
-            Contact.withBroker(clients()).close();
+        @Override
+        public String clusterName() {
+            return options.clusterName();
         }
 
-        public Properties client(Object... pairs) {
-            return clients().propertiesWith(ordered(pairs));
+        @Override
+        public String commandName() {
+            return spec.name();
         }
 
-        public String protocol() {
-            return clients().protocol();
+        @Override
+        public Consumer<Map<String, Object>> listener() {
+            return listener;
         }
 
-        public Exit unreachable(String problem) {
-            return Failures.unreachable(options.clusterName(), problem);
+        @Override
+        public boolean hasChosenTimeout() {
+            return isTyped("--timeout");
         }
 
-        /** Names the cluster that is about to be changed, unless the user typed its address. */
+        @Override
+        public boolean hasChosenClientFile() {
+            return isTyped("--command-config");
+        }
+
+        @Override
+        public void useLocalCluster(String addresses, Path clientFile) {
+            options.useLocalCluster(addresses, clientFile);
+        }
+
+        @Override
+        public boolean isJson() {
+            return json;
+        }
+
+        @Override
+        public PrintWriter out() {
+            return out;
+        }
+
+        @Override
+        public PrintWriter err() {
+            return err;
+        }
+
+        @Override
+        public Secrets secrets() {
+            return secrets;
+        }
+
+        @Override
+        public void redirectResults(PrintWriter stream) {
+            out = stream;
+        }
+
+        @Override
+        public void redirectNotices(PrintWriter stream) {
+            err = stream;
+        }
+
+        @Override
+        public void writeEventsWith(Executor executor) {
+            writer = executor;
+        }
+
+        @Override
+        public void observeEvents(Consumer<Map<String, Object>> observer) {
+            listener = observer.andThen(listener);
+        }
+
+        @Override
         public void nameCluster(Properties client) {
             options.clientsFor(client);
             options.announceCluster(this::sayOnce);

@@ -25,10 +25,10 @@ public final class ProgramEnvironment {
     }
 
     /** Prepares a process for the cluster of this connection, whose address must already be resolved. */
-    public static ProcessBuilder forCluster(List<String> command, Cli.Common connection) {
+    public static ProcessBuilder forCluster(List<String> command, Session connection) {
         String file = System.getenv().getOrDefault(CLIENT_FILE_VARIABLE, "");
-        boolean keepsFile = !file.isEmpty() && belongsTo(connection.options, Path.of(file));
-        Path used = connection.options.commandConfig;
+        boolean keepsFile = !file.isEmpty() && belongsTo(connection, Path.of(file));
+        Path used = connection.clientFile().orElse(null);
         if (!keepsFile && !file.isEmpty() && used != null && isSameFile(used, Path.of(file))) {
             connection.sayOnce("Warning: your program doesn't get " + CLIENT_FILE_VARIABLE
                     + ", because this run doesn't use the addresses in that file.");
@@ -37,16 +37,17 @@ public final class ProgramEnvironment {
     }
 
     /** A file without an address belongs to the cluster only if the run's own clients use it. */
-    private static boolean belongsTo(ConnectionOptions tested, Path file) {
-        boolean isUsed = tested.commandConfig != null && isSameFile(tested.commandConfig, file);
+    private static boolean belongsTo(Session tested, Path file) {
+        boolean isUsed =
+                tested.clientFile().filter(used -> isSameFile(used, file)).isPresent();
         Optional<String> named = readAddresses(file);
         if (named.isEmpty()) {
             return isUsed;
         }
 
         // With --bootstrap-server, the user may have chosen only some of the brokers in the file.
-        return LabCluster.leadsTo(tested.bootstrapServer, named.get())
-                || (isUsed && LabCluster.leadsTo(named.get(), tested.bootstrapServer));
+        return LabCluster.leadsTo(tested.addresses(), named.get())
+                || (isUsed && LabCluster.leadsTo(named.get(), tested.addresses()));
     }
 
     private static Optional<String> readAddresses(Path file) {

@@ -14,7 +14,10 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
-/** Creates low-level clients for requests that must go to one particular node. Kafka's clients choose the node. */
+/**
+ * Creates the low-level client with which watch-leaders polls all nodes on one thread. {@link NodeClient} can't do that
+ * job, because it blocks until its one node responds, and a silent node would delay the timestamps of all others.
+ */
 public final class NetworkClients {
     private static final int MAX_IN_FLIGHT_REQUESTS = 1;
 

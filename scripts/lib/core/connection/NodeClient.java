@@ -67,13 +67,17 @@ public final class NodeClient implements AutoCloseable {
     }
 
     public NodeClient(Clients clients, Node node) {
+        this(clients, node, MAX_RESPONSE_BYTES);
+    }
+
+    public NodeClient(Clients clients, Node node, int maxResponseBytes) {
         this.clients = clients;
         this.node = node;
-        network = Clients.create(NodeClient::newNetwork, clients.properties());
+        network = Clients.create(properties -> newNetwork(properties, maxResponseBytes), clients.properties());
     }
 
     /** It has one request in flight, no backoff, and no timeout for requests, because each call brings its own. */
-    private static NetworkClient newNetwork(Properties properties) {
+    private static NetworkClient newNetwork(Properties properties, int maxResponseBytes) {
         var config = new AdminClientConfig(properties);
         var log = new LogContext();
         var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
@@ -83,7 +87,7 @@ public final class NodeClient implements AutoCloseable {
         }
 
         var selector = new org.apache.kafka.common.network.Selector(
-                MAX_RESPONSE_BYTES,
+                maxResponseBytes,
                 NO_IDLE_TIMEOUT,
                 new Metrics(),
                 Time.SYSTEM,

@@ -9,7 +9,6 @@ import java.util.function.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.connection.Clients;
@@ -317,8 +316,7 @@ public final class ClusterObserver implements AutoCloseable {
             throws NodeClient.Failure, InterruptedException {
         Set<Errors> errors;
         try {
-            var request = DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
-            var response = (DescribeQuorumResponse) client.send(new DescribeQuorumRequest.Builder(request), timeoutMs);
+            var response = (DescribeQuorumResponse) client.send(QuorumQuery.request(), timeoutMs);
             errors = response.errorCounts().keySet();
             if (Set.of(Errors.NONE).containsAll(errors)) {
                 QuorumSample sample = QuorumSample.of(response.data());

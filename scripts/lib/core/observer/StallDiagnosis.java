@@ -83,15 +83,13 @@ public final class StallDiagnosis {
         }
     }
 
-    /** A request that is denied or unsupported says nothing about the quorum. */
+    /**
+     * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still responds
+     * for some seconds. That only delays one hint, so this doesn't judge the voters' fetch times as the observer does.
+     */
     private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
         try {
-            var options = new DescribeMetadataQuorumOptions()
-                    .timeoutMs(client.contact().extend(QUORUM_TIMEOUT_MS));
-            return client.admin()
-                            .describeMetadataQuorum(options)
-                            .quorumInfo()
-                            .get()
+            return QuorumQuery.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
                             .leaderId()
                     < 0;
         } catch (ExecutionException e) {

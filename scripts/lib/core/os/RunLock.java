@@ -9,6 +9,7 @@ import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.util.Notices;
 
 /**
  * Is held by a lab or a failover-matrix for as long as it uses a cluster or writes to a folder. Another one is refused,
@@ -138,16 +139,16 @@ public final class RunLock implements Closeable {
     }
 
     /** Refuses to end nodes that a run uses, or with force ends that first. Another one may still begin. */
-    public static void settle(Path dataDir, boolean force, Cli.Common common) throws Exception {
-        if (force) end(dataDir, common);
+    public static void settle(Path dataDir, boolean force, Notices notices) throws Exception {
+        if (force) end(dataDir, notices);
         requireNone(dataDir);
     }
 
     /** Ends the run as Ctrl-C does, and returns when it has cleaned up. */
-    private static void end(Path dataDir, Cli.Common common) throws Exception {
+    private static void end(Path dataDir, Notices notices) throws Exception {
         Optional<Holder> holder = holder(dataDir);
         if (holder.isEmpty()) return;
-        common.say("Stopping %s (pid %d) ...", holder.get().run, holder.get().pid);
+        notices.say("Stopping %s (pid %d) ...", holder.get().run, holder.get().pid);
         Optional<ProcessHandle> process = holder.get().process();
         if (process.isEmpty()) {
             throw holder.get().refusal("The cluster in " + dataDir, "stop it on the host or container that runs it");

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.Quantity;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
@@ -47,7 +47,7 @@ public final class Judgement {
             List.of(KeyedTableCheck::check, IdCheck::check, new ReferenceCheck());
 
     private static final HistoryCheck BLIND_SPOTS =
-            new BlindSpots(changed -> new Judgement(changed, COMPARISONS).result() == Verdict.Result.PASS);
+            new BlindSpots(changed -> new Judgement(changed, COMPARISONS).result() == Result.PASS);
 
     public final History history;
 
@@ -55,7 +55,7 @@ public final class Judgement {
 
     public Judgement(History history, FamilyChecks families) {
         this(history, families.withGeneralChecks());
-        if (result() == Verdict.Result.PASS) {
+        if (result() == Result.PASS) {
             findings.addAll(0, BLIND_SPOTS.check(history));
         }
         if (history.has(Entry.End.class)) {
@@ -102,7 +102,7 @@ public final class Judgement {
     }
 
     /** A run that is still going on, or was interrupted, is judged by the periods that have ended. */
-    public Verdict.Result result() {
+    public Result result() {
         return new VerdictRule()
                 .failIf(!all(Finding.Failure.class).isEmpty() && !history.hasEnded(Entry.Ending.INTERRUPTED))
                 .doubtIf(doubt().isPresent())

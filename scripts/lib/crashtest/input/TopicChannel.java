@@ -27,6 +27,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.input.schema.RecordCodec;
@@ -48,7 +49,7 @@ public final class TopicChannel implements InputChannel {
     private volatile Exception failure;
 
     public TopicChannel(
-            InputPlan plan, int partitionCount, Cli.Common connection, InputTable inputs, Consumer<Entry> history) {
+            InputPlan plan, int partitionCount, Session connection, InputTable inputs, Consumer<Entry> history) {
         this.plan = plan;
         this.partitionCount = partitionCount;
         this.inputs = inputs;

@@ -48,6 +48,7 @@ import scripts.lib.crashtest.input.InputRecords;
 import scripts.lib.crashtest.output.IdFinder;
 import scripts.lib.crashtest.output.IgnoredFields;
 import scripts.lib.experiments.scenario.TypedOptions;
+import scripts.lib.options.cluster.BrokerPropertyOption;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
 public final class CrashTestOptions {
@@ -234,7 +235,7 @@ public final class CrashTestOptions {
     public String kafka;
 
     @Mixin
-    BrokerProperties brokerProperties = new BrokerProperties();
+    BrokerPropertyOption brokerProperties = new BrokerPropertyOption();
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
@@ -265,7 +266,7 @@ public final class CrashTestOptions {
         require(!outputDelay.isZero(), "--output-delay must be greater than 0.");
         require(maxStall == null || !maxStall.isZero(), "--max-stall must be greater than 0.");
         validateListenPort();
-        brokerProperties.validate();
+        brokerProperties.properties().validate();
         kafka = kafka == null ? null : BrokerJars.fullVersion(kafka);
 
         if (isDiscovery()) {

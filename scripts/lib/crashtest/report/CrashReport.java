@@ -15,7 +15,7 @@ public final class CrashReport extends RunReport {
     public CrashReport(
             Cli.Common common, LabJournal journal, LabFolder folder, CrashVerdict verdict, CrashTestModel page) {
         super(common, journal, folder, verdict);
-        page.replaceResult(verdict.result());
+        page.replaceResult(verdict.crashResult());
         account.offer(page);
         this.verdict = verdict;
         width = TerminalWidth.of(common.out);
@@ -23,7 +23,7 @@ public final class CrashReport extends RunReport {
 
     @Override
     protected void present(RunVerdict.End end, String time) {
-        CrashResult result = verdict.result();
+        CrashResult result = verdict.crashResult();
         journal.emit("crash-test-verdict", ResultJson.write(result).toArray());
         journal.reserveStdout();
         if (common.json) {

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.checks.Explanation;
@@ -22,7 +22,7 @@ import scripts.lib.crashtest.history.Compare;
  * @param repeatCommand repeats the first fault that failed
  */
 public record CrashResult(
-        Verdict.Result verdict,
+        Result verdict,
         String sentence,
         Rules rules,
         long inputs,
@@ -60,14 +60,14 @@ public record CrashResult(
      */
     public record Row(
             String title,
-            Optional<Verdict.Result> verdict,
+            Optional<Result> verdict,
             Optional<String> reason,
             Optional<Long> line,
             Optional<Times> times,
             Map<Differences.Kind, Long> counts,
             String note) {
         String result() {
-            return verdict.map(Verdict.Result::word).orElse("skipped");
+            return verdict.map(Result::word).orElse("skipped");
         }
     }
 

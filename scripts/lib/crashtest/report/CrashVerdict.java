@@ -4,8 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.checks.Finding;
@@ -27,7 +26,7 @@ public final class CrashVerdict extends RunVerdict {
         testCases = Optional.of(new CrashTestCases(judged, result, report));
     }
 
-    CrashResult result() {
+    CrashResult crashResult() {
         return testCases.orElseThrow().result();
     }
 
@@ -36,12 +35,12 @@ public final class CrashVerdict extends RunVerdict {
     }
 
     public String lastLine() {
-        return result().sentence();
+        return crashResult().sentence();
     }
 
     @Override
     public boolean hasFailed() {
-        return exitCode() == Cli.ANOMALY;
+        return result() == Result.FAIL;
     }
 
     @Override
@@ -50,8 +49,13 @@ public final class CrashVerdict extends RunVerdict {
     }
 
     @Override
+    public Result result() {
+        return judgement().map(Judgement::result).orElse(Result.INCOMPLETE);
+    }
+
+    @Override
     public int exitCode() {
-        return judgement().map(Judgement::result).orElse(Verdict.Result.INCOMPLETE).exitCode;
+        return result().exitCode;
     }
 
     /** The run's cluster is deleted unless the user keeps it. */

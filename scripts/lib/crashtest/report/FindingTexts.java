@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.analysis.report.Severity;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.events.EventFields;
@@ -129,7 +130,8 @@ final class FindingTexts {
             return row.add(Html.of("td", line.text()).with("colspan", 2).with("class", "note"));
         }
         return row.add(Html.of("td", line.text()))
-                .add(Html.of("td", line.result()).with("class", line.result().equals("done") ? "pass" : "fail"));
+                .add(Html.of("td", line.result())
+                        .with("class", (line.result().equals("done") ? Severity.PASS : Severity.FAIL).toString()));
     }
 
     /** The finding must have a story. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.crashtest.checks.Differences;
 import scripts.lib.crashtest.checks.Explanation;
@@ -70,7 +70,7 @@ public final class ResultBuilder {
 
     private List<String> untested() {
         return judgement.all(Finding.Untested.class).stream()
-                .filter(gap -> judgement.result() == Verdict.Result.PASS)
+                .filter(gap -> judgement.result() == Result.PASS)
                 .map(Finding.Untested::text)
                 .distinct()
                 .toList();
@@ -89,7 +89,7 @@ public final class ResultBuilder {
 
     /** Returns true if the application may not have worked at all, or has stopped working. */
     private boolean needsDiagnosis() {
-        return judgement.result() == Verdict.Result.INCOMPLETE || history.has(Entry.Stall.class);
+        return judgement.result() == Result.INCOMPLETE || history.has(Entry.Stall.class);
     }
 
     private List<Explanation> findings() {
@@ -101,7 +101,7 @@ public final class ResultBuilder {
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
-        if (judgement.result() == Verdict.Result.FAIL) {
+        if (judgement.result() == Result.FAIL) {
             judgement.failures().stream().skip(1).forEach(notes::add);
             judgement.doubt().ifPresent(notes::add);
         }
@@ -141,7 +141,7 @@ public final class ResultBuilder {
                 .map(Entry.Missed::reason)
                 .reduce((first, second) -> second);
         boolean isChecked = differences.isPresent() && period.end().isPresent();
-        Verdict.Result verdict = new VerdictRule()
+        Result verdict = new VerdictRule()
                 .failIf(judgement.isFailing(period))
                 .doubtIf(!isChecked || miss.isPresent())
                 .result();

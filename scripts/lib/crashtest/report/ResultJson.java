@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Guarantee;
@@ -68,7 +68,7 @@ public final class ResultJson {
             json.with("outputs", result.outputs());
         }
         result.details().forEach(json::with);
-        if (result.verdict() == Verdict.Result.PASS) {
+        if (result.verdict() == Result.PASS) {
             json.with("untested", result.remarks().untested());
         }
         result.remarks().log().ifPresent(log -> json.with("log", log));
@@ -111,7 +111,7 @@ public final class ResultJson {
                 .ifPresent(counts -> counts.fields().keySet().forEach(name -> outputs.put(name, counts.whole(name))));
 
         return new CrashResult(
-                Verdict.Result.ofWord(json.text("verdict")),
+                Result.ofWord(json.text("verdict")),
                 String.valueOf(json.value("text")),
                 new CrashResult.Rules(
                         constant(Compare.class, json.text("compare")),
@@ -145,7 +145,7 @@ public final class ResultJson {
                 row.text("fault"),
                 Optional.of(row.text("result"))
                         .filter(word -> !word.equals("skipped"))
-                        .map(Verdict.Result::ofWord),
+                        .map(Result::ofWord),
                 field(row, "reason").map(row::text),
                 field(row, "line").map(row::whole),
                 field(row, "from")

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.cluster.runtime.ClusterWatch;
@@ -170,7 +170,7 @@ public final class CrashTestRun extends RecordedRun {
     }
 
     static Path clustersDirectory() {
-        return NodesFolder.defaultDataDir().resolveSibling("crash-test");
+        return DataDirs.defaultDataDir().resolveSibling("crash-test");
     }
 
     private ProcessCluster joinCluster(Path dataDir) {
@@ -233,7 +233,7 @@ public final class CrashTestRun extends RecordedRun {
 
             @Override
             public void say(String line) {
-                cluster.common.say("%s", Cli.printable(line));
+                cluster.session.say("%s", Cli.printable(line));
             }
         };
     }

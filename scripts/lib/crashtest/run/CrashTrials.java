@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
@@ -65,9 +67,9 @@ public final class CrashTrials extends Trials {
         }
     }
 
-    private static ClusterOptions clusterFor(CrashTestOptions options) throws Exception {
+    private static ClusterSettings clusterFor(CrashTestOptions options) throws Exception {
         options.validate();
-        ClusterOptions cluster = new ClusterRequest(null, null, null, options.kafka).toOptions();
+        ClusterSettings cluster = new ClusterRequest(null, null, null, options.kafka).toOptions();
         cluster.timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);
         cluster.brokerProperties = options.effectiveBrokerProperties();
         return cluster;
@@ -120,14 +122,13 @@ public final class CrashTrials extends Trials {
 
         // Only the row of a fault that was injected has a recovery time.
         boolean isSkipped = !skippedLines.isEmpty()
-                && Set.of("pass", "skipped").containsAll(rows)
+                && Set.of(Result.PASS.word(), "skipped").containsAll(rows)
                 && faults.stream().noneMatch(row -> row.has("recoveryMs"));
+        Result result = ResultReader.verdictOf(verdict).orElseThrow();
         boolean hasRecovered = isSkipped
-                || (!verdict.text("verdict").equals("incomplete")
-                        && !rows.contains("incomplete")
-                        && !verdict.has("stall"));
+                || (result != Result.INCOMPLETE && !rows.contains(Result.INCOMPLETE.word()) && !verdict.has("stall"));
         return new TrialResult(
-                isSkipped ? TrialResult.SKIPPED : verdict.text("verdict"),
+                isSkipped ? Optional.empty() : Optional.of(result),
                 exitCode,
                 verdict.text("text"),
                 ResultJson.evidence(verdict),

@@ -13,6 +13,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.crashtest.app.Observation;
@@ -56,7 +57,7 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
             cluster.up(line -> {});
 
             history.accept(setup.run().header());
-            Cli.Common connection = cluster.common.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
+            Session connection = cluster.session.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             common.logs.add(directories::programLogs);
             AppSession session = new AppSession(setup, connection, directories, history);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.crashtest.app.AppDrain;
@@ -203,7 +203,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
                 || state.plan.limits().failsFast()) {
             CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
             surroundings.say("  " + ResultTexts.describeLastRow(soFar));
-            hasFailed = soFar.verdict() == Verdict.Result.FAIL;
+            hasFailed = soFar.verdict() == Result.FAIL;
         }
     }
 

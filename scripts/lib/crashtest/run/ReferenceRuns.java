@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.crashtest.app.live.AppDirectories;
 import scripts.lib.crashtest.app.live.AppSession;
@@ -53,7 +54,7 @@ record ReferenceRuns(
                 HistoryFile history = new HistoryFile(directory, Families.CODEC, common.secrets)) {
             history.accept(recorded.header);
             cluster.up(line -> {});
-            Cli.Common connection = cluster.common.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
+            Session connection = cluster.session.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
 
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             common.logs.add(directories::programLogs);

@@ -67,7 +67,7 @@ public final class Engine {
             }
         } catch (Exception e) {
             rig.rethrowIfCancelled(e);
-            rig.cluster().common.say("%s", rig.describe(e));
+            rig.cluster().session.say("%s", rig.describe(e));
         }
     }
 
@@ -87,7 +87,7 @@ public final class Engine {
                 check.run();
             } catch (Exception e) {
                 rig.rethrowIfCancelled(e);
-                rig.journal().line(rig.cluster().common.exit(e).getMessage());
+                rig.journal().line(rig.cluster().session.exit(e).getMessage());
                 firstError = firstError == null ? e : firstError;
             }
         }

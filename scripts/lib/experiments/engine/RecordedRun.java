@@ -180,7 +180,7 @@ public abstract class RecordedRun implements Experiment {
         cluster.up(journal::line);
         cluster.askRoles();
         String runtime = cluster.access().kind().name().toLowerCase(Locale.ROOT);
-        journal.cluster = Optional.of(new LabJournal.TestedCluster(runtime, cluster.common.options.bootstrapServer));
+        journal.cluster = Optional.of(new LabJournal.TestedCluster(runtime, cluster.session.addresses()));
         onClusterUp();
 
         rig.watch().start(rig.faults()::broken, this::onNodeEnded, background);

@@ -21,13 +21,13 @@ public record Rig(
     void rethrowIfCancelled(Exception e) throws Exception {
         if (alarm.reason().isPresent()
                 || Thread.currentThread().isInterrupted()
-                || cluster.common.exit(e).code == Cli.INTERRUPTED) {
+                || cluster.session.exit(e).code == Cli.INTERRUPTED) {
             throw e;
         }
     }
 
     String describe(Exception failure) {
-        Cli.Exit exit = cluster.common.exit(failure);
+        Cli.Exit exit = cluster.session.exit(failure);
         return exit.code == Cli.FAILED ? Cli.reason(failure) : exit.getMessage();
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -57,6 +58,8 @@ public abstract class RunVerdict {
         }
     }
 
+    public abstract Result result();
+
     public abstract int exitCode();
 
     /** Returns true if a check has proved an anomaly, even if other checks have no result. */
@@ -78,17 +81,9 @@ public abstract class RunVerdict {
         return exitCode != Cli.OK && exitCode != Cli.INTERRUPTED;
     }
 
-    protected final String name() {
-        return switch (exitCode()) {
-            case Cli.OK -> "pass";
-            case Cli.ANOMALY, Cli.MISSED -> "fail";
-            default -> "incomplete";
-        };
-    }
-
     public final String json(End end, LabJournal journal) throws IOException {
         EventFields json = new EventFields()
-                .with("verdict", name())
+                .with("verdict", result().word())
                 .with("scenario", end.scenario)
                 .with("text", end.text())
                 .with("sentence", end.sentence())

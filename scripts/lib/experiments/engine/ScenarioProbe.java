@@ -8,7 +8,7 @@ import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.steps.watchisr.Snapshot;
 
@@ -43,8 +43,8 @@ final class ScenarioProbe {
 
     /** Prints the results, passes them to the expectations, and returns their explanation. */
     String run(ScenarioExpectations expectations) throws Exception {
-        Cli.Common common = cluster.connection("probe", ExperimentCluster.quiet(), journal::record);
-        List<ProbeAnswer> answers = new Probe(common, topic.get(), timeout(), !cluster.isExternal()).run();
+        Session common = cluster.connection("probe", ExperimentCluster.quiet(), journal::record);
+        List<ProbeAnswer> answers = new Probe(common, common, topic.get(), timeout(), !cluster.isExternal()).run();
 
         expectations.onProbe(answers);
         List<String> readable = ProbeTable.lines(answers, journal.words.language);

@@ -204,7 +204,7 @@ public final class ScenarioRun implements FaultSite {
             return true;
         } catch (Exception e) {
             rig.rethrowIfCancelled(e);
-            journal.line(rig.cluster().common.exit(e).getMessage());
+            journal.line(rig.cluster().session.exit(e).getMessage());
             return false;
         }
     }
@@ -351,7 +351,7 @@ public final class ScenarioRun implements FaultSite {
 
     /** If a wait has timed out, a start command without an effect is the likely cause. */
     private RuntimeException withMissingRestarts(RuntimeException failure) throws InterruptedException {
-        Cli.Exit exit = rig.cluster().common.exit(failure);
+        Cli.Exit exit = rig.cluster().session.exit(failure);
         Optional<String> cause = exit.code == Cli.MISSED ? faults.evidence.describeMissingRestarts() : Optional.empty();
         return cause.isEmpty() ? failure : new CommandEvidence.Missing(exit.getMessage() + " " + cause.get());
     }

@@ -62,7 +62,7 @@ public final class SetupReporter {
 
     /** The run doesn't depend on these settings, so it continues if a broker doesn't respond. */
     private static void readBrokerSettings(LabJournal journal, ExperimentCluster cluster) throws InterruptedException {
-        try (Admin admin = cluster.common.admin()) {
+        try (Admin admin = cluster.session.admin()) {
             journal.brokerSettings =
                     BrokerSettings.nonDefault(admin, cluster.roles().brokers());
         } catch (ExecutionException | Contact.Unreachable e) {

@@ -6,11 +6,12 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.ElectionType;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.EmbeddedCluster;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ConnectionOptions;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.OwnFiles;
 
 /** The cluster of an exploration. It has its own directory, so the user's cluster and data are never touched. */
@@ -19,11 +20,11 @@ final class ExploreCluster {
     private static final long MAX_BYTES = 1L << 30;
 
     private final Path dataDir;
-    private final ClusterOptions options;
-    private final Cli.Common connection;
+    private final ClusterSettings options;
+    private final Session connection;
     private EmbeddedCluster cluster;
 
-    ExploreCluster(Path dataDir, ClusterOptions options, Cli.Common common) {
+    ExploreCluster(Path dataDir, ClusterSettings options, Cli.Common common) {
         this.dataDir = dataDir;
         this.options = options;
         connection = common.forStep("cluster", ExperimentCluster.quiet(), event -> {})

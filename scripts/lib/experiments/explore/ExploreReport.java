@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -137,12 +139,15 @@ final class ExploreReport {
      * @param isInterrupted true if Ctrl-C or an error ended the exploration early
      */
     int finish(Path directory, boolean isInterrupted) throws IOException {
-        String verdict = verdict(isInterrupted);
+        Result verdict = new VerdictRule()
+                .failIf(failure != null)
+                .doubtIf(incomplete > 0 || isInterrupted)
+                .result();
         common.print("");
         printCoverage();
         if (failure != null) {
             printFailure();
-        } else if (verdict.equals("pass")) {
+        } else if (verdict == Result.PASS) {
             print(texts.pass());
         } else if (incomplete > 0) {
             print("explore.incomplete", incomplete, directory);
@@ -153,7 +158,7 @@ final class ExploreReport {
         common.emit(
                 "exploration",
                 new EventFields()
-                        .with("verdict", verdict)
+                        .with("verdict", verdict.word())
                         .with("seed", seed)
                         .with("schedules", schedules())
                         .with("incomplete", incomplete)
@@ -178,14 +183,7 @@ final class ExploreReport {
         if (failure != null) {
             return failure.result.exitCode();
         }
-        return verdict.equals("pass") ? Cli.OK : Cli.INCOMPLETE;
-    }
-
-    private String verdict(boolean isInterrupted) {
-        if (failure != null) {
-            return "fail";
-        }
-        return incomplete == 0 && !isInterrupted ? "pass" : "incomplete";
+        return verdict.exitCode;
     }
 
     private Duration elapsed() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
@@ -43,10 +43,10 @@ public final class LabTrials extends Trials {
         options.userGroup();
     }
 
-    private static ClusterOptions clusterFor(LabOptions lab) {
-        ClusterOptions options = new ClusterRequest(null, null, null, lab.settings.kafka).toOptions();
+    private static ClusterSettings clusterFor(LabOptions lab) {
+        ClusterSettings options = new ClusterRequest(null, null, null, lab.settings.kafka).toOptions();
         options.timeouts = Objects.requireNonNullElse(lab.timeouts, Timeouts.FAST);
-        options.brokerProperties = lab.settings.brokerProperties;
+        options.brokerProperties = lab.settings.brokerProperties.properties();
         return options;
     }
 

@@ -3,15 +3,18 @@ package scripts.lib.experiments.explore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 
 /**
  * The result of one run with one schedule.
  *
- * @param verdict "pass", "fail", "incomplete" or {@link #SKIPPED}
+ * @param result empty if the schedule was skipped
  * @param text the run's last line
  * @param evidence the paragraphs that explain a failure beyond that line
  * @param acknowledged the number of records that had to survive
@@ -20,7 +23,7 @@ import scripts.lib.core.events.Event;
  * @param hasRecovered true if the cluster is known to be healthy again
  */
 public record TrialResult(
-        String verdict,
+        Optional<Result> result,
         int exitCode,
         String text,
         List<String> evidence,
@@ -43,11 +46,12 @@ public record TrialResult(
                 .flatMap(check -> check.objects("reasons").stream())
                 .filter(reason -> reason.text("of").equals("lost"))
                 .map(reason -> reason.text("cause"));
-        boolean hasRecovered = !json.text("verdict").equals("incomplete")
+        Result result = ResultReader.verdictOf(json).orElseThrow();
+        boolean hasRecovered = result != Result.INCOMPLETE
                 && json.objects("steps").stream().noneMatch(step -> step.denies("complete"));
 
         return new TrialResult(
-                json.text("verdict"),
+                Optional.of(result),
                 exitCode,
                 String.valueOf(json.value("text")),
                 List.of(),
@@ -63,11 +67,15 @@ public record TrialResult(
         if (value instanceof List<?> checks) {
             return checks.stream().anyMatch(TrialResult::hasFailedCheck);
         }
-        return value instanceof Map<?, ?> check && "fail".equals(check.get("verdict"));
+        return value instanceof Map<?, ?> check && Result.FAIL.word().equals(check.get("verdict"));
+    }
+
+    public String verdict() {
+        return result.map(Result::word).orElse(SKIPPED);
     }
 
     public boolean hasFailed() {
-        return verdict.equals("fail");
+        return result.equals(Optional.of(Result.FAIL));
     }
 
     /** Returns true if the check of the transactions failed. */
@@ -76,7 +84,7 @@ public record TrialResult(
     }
 
     boolean hasPassed() {
-        return verdict.equals("pass");
+        return result.equals(Optional.of(Result.PASS));
     }
 
     /** Returns true if this trial failed in the same way: it lost a similar number of records, for the same reason. */

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.ProgramSecrets;
@@ -28,13 +28,13 @@ public abstract class Trials {
     public record Texts(String opening, String result, String summary, String pass, String seed) {}
 
     protected final Cli.Common common;
-    protected final ClusterOptions cluster;
+    protected final ClusterSettings cluster;
 
     final Texts texts;
 
     private final Runner runner;
 
-    protected Trials(Runner runner, Cli.Common common, ClusterOptions cluster, Texts texts) {
+    protected Trials(Runner runner, Cli.Common common, ClusterSettings cluster, Texts texts) {
         this.runner = runner;
         this.common = common;
         this.cluster = cluster;

@@ -16,11 +16,13 @@ import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.engine.Experiment;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -78,8 +80,8 @@ public final class LabChecks {
     /** Only embedded nodes have disks that can be read without slowing the brokers down. */
     private void startIfEmbedded() {
         if (cluster instanceof ProcessCluster) {
-            Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
-            early.start(new ReplicaCheck(silent, COMPARED_TOPICS, cluster.settings.dataDir())::compareAll);
+            Session silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
+            early.start(new ReplicaCheck(silent, silent, COMPARED_TOPICS, cluster.settings.dataDir())::compareAll);
         }
     }
 
@@ -101,7 +103,8 @@ public final class LabChecks {
 
         // The user's producer may consume records too.
         if (verdict.program.isPresent()) {
-            var readers = DeliveryCheck.checkGroups(connection("check-delivery"), List.of(file("ledger.jsonl")));
+            var readers = DeliveryCheck.checkGroups(
+                    ResultWriter.recordingIn(connection("check-delivery")), List.of(file("ledger.jsonl")));
             verdict.readers = readers.isEmpty() ? null : new LabGroupResult(readers);
         }
     }
@@ -110,8 +113,8 @@ public final class LabChecks {
     private void checkOtherTraffic(String ledgerName) throws Exception {
         LabTransactions.checkLedger(connection("check-delivery"), journal, folder.file(ledgerName), verdict);
 
-        List<String> sentences =
-                UncheckedTraffic.report(connection("check-delivery"), List.of(file(ledgerName)), journal.words);
+        List<String> sentences = ResultWriter.emit(
+                UncheckedTraffic.find(List.of(file(ledgerName))), journal.words, connection("check-delivery"));
         sentences.forEach(journal::line);
         verdict.unchecked.addAll(sentences);
     }
@@ -150,7 +153,7 @@ public final class LabChecks {
                     ? (reasons + " " + journal.text("check.details")).strip()
                     : reasons;
         }
-        if (!delivery.worst().verdict().equals("pass")) {
+        if (delivery.worst().result() != Result.PASS) {
             return (journal.text("check.incomplete", String.join("; ", delivery.incompleteReasons())) + " " + reasons)
                     .strip();
         }
@@ -170,8 +173,8 @@ public final class LabChecks {
     private void checkProcessing() throws Exception {
         journal.begin(journal.text("check-processing.title"), "check-processing consumers.jsonl");
         journal.ask("check-processing.question");
-        ProcessingVerdict processing =
-                ProcessingChecker.check(connection("check-processing"), List.of(file("consumers.jsonl")));
+        ProcessingVerdict processing = ProcessingChecker.check(
+                ResultWriter.recordingIn(connection("check-processing")), List.of(file("consumers.jsonl")));
         processing.requireNotInterrupted();
         verdict.group = LabGroupResult.of(processing);
         journal.say(
@@ -207,9 +210,9 @@ public final class LabChecks {
         journal.begin(journal.text("check-load.title"), "check-delivery load-ledger.jsonl");
         journal.ask("check-load.question");
         LoadVerdict load = DeliveryCheck.checkLoad(
-                        connection("check-delivery"),
+                        ResultWriter.recordingIn(connection("check-delivery")),
                         List.of(file("load-ledger.jsonl")),
-                        new TopicFilter(),
+                        TopicFilter.ALL,
                         journal.powerCuts.worst())
                 .get(0);
         load.requireNotInterrupted();
@@ -229,11 +232,12 @@ public final class LabChecks {
         String command = "check-replicas --topic " + String.join(" --topic ", COMPARED_TOPICS);
         journal.begin(journal.text("check-replicas.title"), command);
         journal.ask("check-replicas.question");
-        Cli.Common common = connection("check-replicas");
+        Session common = connection("check-replicas");
         Optional<ReplicaVerdict> passed = early.awaitPass();
         ReplicaVerdict replicas = passed.isPresent()
-                ? ReplicaCheck.emit(passed.get(), common)
-                : new ReplicaCheck(common, COMPARED_TOPICS, cluster.settings.dataDir()).run();
+                ? passed.get()
+                : new ReplicaCheck(common, common, COMPARED_TOPICS, cluster.settings.dataDir()).compareAll();
+        ResultWriter.emit(replicas, common);
         verdict.replicas = replicas;
         replicas.findings().forEach(finding -> journal.line(finding.sentence()));
         journal.say("check-replicas.counts", replicas.same(), replicas.replicas());
@@ -241,8 +245,8 @@ public final class LabChecks {
     }
 
     /** Returns what a check needs. @param command the source that its events name */
-    private Cli.Common connection(String command) {
-        return cluster.connection(command, cluster.common.err, journal::record);
+    private Session connection(String command) {
+        return cluster.connection(command, cluster.session.err(), journal::record);
     }
 
     private File file(String name) {

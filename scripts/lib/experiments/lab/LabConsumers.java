@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupHistory;
-import scripts.lib.clients.group.GroupOptions;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -65,7 +65,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     /** Has the group begin with what is written from now on: on a cluster with a past, it may have offsets. */
     public void leaveOutEarlierRecords() throws Exception {
         if (cluster.isNew()) return;
-        try (Admin admin = cluster.common.admin()) {
+        try (Admin admin = cluster.session.admin()) {
             OffsetReset reset = new OffsetReset(admin, topic);
             if (program == null) {
                 name = reset.resetToEnd(GROUP);
@@ -92,7 +92,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         journal.begin(journal.text("consumers.title"), command + session);
         journal.ask("consumers.question");
         sayOtherName();
-        GroupOptions options = new GroupOptions();
+        GroupSettings options = new GroupSettings();
         options.topic = topic;
         options.group = name;
         options.members = MEMBERS;

@@ -58,7 +58,7 @@ public final class LabDashboard implements Closeable {
             NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
         });
-        repeat(background, () -> liveCluster.watchTopics(cluster.common.clients()));
+        repeat(background, () -> liveCluster.watchTopics(cluster.session.clients()));
     }
 
     private void repeat(ExecutorService background, LiveCluster.Poll poll) {

@@ -25,7 +25,7 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
     }
 
     boolean hasFailed() {
-        return worst().verdict().equals("fail");
+        return worst().hasFailed();
     }
 
     /** Returns the reasons why the check is inconclusive, each prefixed with its topic. */

@@ -7,6 +7,8 @@ import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -34,17 +36,16 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
         return new LabGroupResult(List.of(processing));
     }
 
-    /** Returns the worst verdict, which is "pass", "incomplete" or "fail". */
-    String verdict() {
-        return Verdict.worst(verdicts).word();
+    Result result() {
+        return Verdict.worst(verdicts);
     }
 
     boolean hasFailed() {
-        return verdict().equals("fail");
+        return result() == Result.FAIL;
     }
 
     private Stream<? extends Verdict<?>> failed() {
-        return verdicts.stream().filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL);
+        return verdicts.stream().filter(Verdict::hasFailed);
     }
 
     /** Appends the command that repeats the failed check, unless that check also needs the program's output. */
@@ -66,15 +67,15 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
         }
 
         boolean checkedReported = verdicts.stream().anyMatch(ReportedVerdict.class::isInstance);
-        if (!checkedReported || verdict().equals("incomplete")) {
-            return verdict();
+        if (!checkedReported || result() == Result.INCOMPLETE) {
+            return result().word();
         }
         if (!hasFailed()) {
             return ALL_REPORTED_KEY;
         }
 
         if (!failed().allMatch(verdict -> verdict instanceof ReportedVerdict || verdict instanceof DeliveryVerdict)) {
-            return "fail";
+            return result().word();
         }
 
         boolean hasUnreported = verdicts.stream()
@@ -94,9 +95,9 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
     /** Adds the result to verdict.json. */
     void addTo(EventFields json) {
         if (verdicts.get(0) instanceof ProcessingVerdict processing) {
-            json.with("processing", processing.fields());
+            json.with("processing", ResultWriter.fields(processing));
         } else {
-            json.with("consumers", verdicts.stream().map(Verdict::fields).toList());
+            json.with("consumers", verdicts.stream().map(ResultWriter::fields).toList());
         }
     }
 }

@@ -8,6 +8,7 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -54,7 +55,7 @@ public final class LabLoadTest {
             journal.say("load.failed", summary.failed());
         }
 
-        try (Admin admin = cluster.common.admin()) {
+        try (Admin admin = cluster.session.admin()) {
             boolean isReplicated = LoadReplication.await(admin, folder.file(LEDGER), REPLICATION_TIMEOUT);
             journal.say(isReplicated ? "load.replicated" : "load.not-replicated");
         }
@@ -62,13 +63,13 @@ public final class LabLoadTest {
     }
 
     private LoadSummary send(long records) throws Exception {
-        Cli.Common connection = cluster.connection("perf", cluster.common.err, journal::record);
+        Session connection = cluster.connection("perf", cluster.session.err(), journal::record);
         Clients clients = connection.clients();
         clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
         ClientHints.checkSpelling(clients.properties(), connection::say);
 
         LoadSettings settings = settings(records);
-        var events = new LoadEvents(clients, connection.options.commandConfig, settings.pace(), connection::say) {
+        var events = new LoadEvents(clients, connection.clientFile().orElse(null), settings.pace(), connection::say) {
             @Override
             protected void emit(String type, Map<String, Object> fields) {
                 connection.emit(type, fields);

@@ -61,7 +61,7 @@ public final class LabMystery {
             ScenarioRun run, ExperimentCluster cluster, Supplier<Sender.Backlog> backlog, InputStream answerInput)
             throws Exception {
         printIndented(journal.text("mystery.begins"));
-        printIndented(journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.options.bootstrapServer));
+        printIndented(journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.session.addresses()));
         out().println();
 
         cluster.silence();

@@ -10,9 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import scripts.lib.checks.reported.ProcessedOption;
-import scripts.lib.checks.reported.StoredOptions;
-import scripts.lib.checks.verdict.GuaranteeOption;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
@@ -21,6 +18,9 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.options.checks.GuaranteeOption;
+import scripts.lib.options.checks.ProcessedOption;
+import scripts.lib.options.checks.StoredOptions;
 import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.teaching.mystery.MysteryOptions;
 
@@ -233,7 +233,7 @@ public final class LabOptions {
             settings.kafka = BrokerJars.fullVersion(settings.kafka);
         }
 
-        settings.brokerProperties.validate();
+        settings.brokerProperties.properties().validate();
         Cli.require(
                 settings.brokerProperties.values.isEmpty() || runtime == RuntimeKind.EMBEDDED,
                 "--broker-property works only with embedded nodes. Remove either --broker-property or --runtime.");
@@ -294,6 +294,7 @@ public final class LabOptions {
             command.append(" --batch-replication");
         }
         settings.brokerProperties
+                .properties()
                 .toArguments()
                 .forEach(argument -> command.append(' ').append(Invocation.quoteForNotebook(argument)));
         if (mystery.isEnabled) {

@@ -155,7 +155,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         if (isEndSaid) return;
         report().flatMap(ProgramReport::exit).ifPresent(end -> {
             journal.say("program.ended", end.at(), end.code(), end.output());
-            String lastLine = end.lastLine(cluster.common.secrets);
+            String lastLine = end.lastLine(cluster.session.secrets());
             if (!lastLine.isEmpty()) {
                 journal.line(lastLine);
             }

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.checks.delivery.Diagnosis;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.logs.LogExplainer;
@@ -44,6 +43,7 @@ import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
+import scripts.lib.options.checks.StoredOptions;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.steps.killnode.RuntimeKind;
@@ -249,7 +249,7 @@ public final class LabRun extends RecordedRun {
     private ProcessCluster embeddedCluster(Messages words) {
         ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
                 .require(scenario.settings.clusterRequest(choice.settings.kafka));
-        embedded.brokerProperties = choice.settings.brokerProperties;
+        embedded.brokerProperties = choice.settings.brokerProperties.properties();
         if (choice.settings.batchReplication) {
             embedded.batchReplication();
         }
@@ -327,7 +327,7 @@ public final class LabRun extends RecordedRun {
         rig.watch().pollClosely();
 
         consumers.leaveOutEarlierRecords();
-        ReportedStoredStep stored = new ReportedStoredStep(choice, journal, cluster.common);
+        ReportedStoredStep stored = new ReportedStoredStep(choice, journal, cluster.session);
         ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
         checks = new LabChecks(rig, folder, verdict, stored, processed);
     }

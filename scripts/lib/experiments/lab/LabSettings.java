@@ -3,9 +3,9 @@ package scripts.lib.experiments.lab;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.BrokerJars;
-import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.kafka.Acks;
+import scripts.lib.options.cluster.BrokerPropertyOption;
 
 /** The options that change the Kafka version and the durability settings of an experiment. */
 public final class LabSettings {
@@ -24,7 +24,7 @@ public final class LabSettings {
     public boolean batchReplication;
 
     @Mixin
-    public BrokerProperties brokerProperties = new BrokerProperties();
+    public BrokerPropertyOption brokerProperties = new BrokerPropertyOption();
 
     @HelpLayout.Group("Experiment options")
     @Option(

@@ -11,11 +11,13 @@ import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.transactions.TransactionAnomaly;
 import scripts.lib.checks.transactions.TransactionCheck;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
@@ -132,7 +134,7 @@ public final class LabTransactions implements Workload, Transacting, RequestFaul
     }
 
     /** Stops the producer and adds the verdicts on its ledger to the run's verdict. */
-    void check(Cli.Common common, LabVerdict verdict) throws Exception {
+    void check(Session common, LabVerdict verdict) throws Exception {
         if (producer == null) {
             return;
         }
@@ -159,13 +161,13 @@ public final class LabTransactions implements Workload, Transacting, RequestFaul
      * The transaction check ignores records that are missing from the log, for example after a power cut. This adds
      * such a loss to the producer's results, and returns its causes. All other findings would repeat that check's.
      */
-    private String checkForLoss(Cli.Common common, LabVerdict verdict) throws Exception {
-        Cli.Common silent = cluster.connection("check-delivery", common.err, event -> {});
-        for (DeliveryVerdict topic :
-                DeliveryCheck.checkWitnessed(silent, List.of(ledger.toFile()), journal.powerCuts.worst())) {
+    private String checkForLoss(Session common, LabVerdict verdict) throws Exception {
+        Session silent = cluster.connection("check-delivery", common.err(), event -> {});
+        for (DeliveryVerdict topic : DeliveryCheck.checkWitnessed(
+                ResultWriter.recordingIn(silent), List.of(ledger.toFile()), journal.powerCuts.worst())) {
             topic.requireNotInterrupted();
             if (topic.count(Anomaly.LOST) > 0 && verdict.delivery != null) {
-                common.emit("verdict", topic.fields().toArray());
+                ResultWriter.emit(topic, common);
                 verdict.delivery = new LabDelivery(Stream.concat(Stream.of(topic), verdict.delivery.verdicts().stream())
                         .toList());
                 return verdict.describeCauses(topic.reasons(), journal.words);
@@ -175,9 +177,10 @@ public final class LabTransactions implements Workload, Transacting, RequestFaul
     }
 
     /** Checks the transactions in any witness ledger of the run, and adds the counts to the current step. */
-    static Optional<TransactionVerdict> checkLedger(
-            Cli.Common common, LabJournal journal, Path ledger, LabVerdict verdict) throws Exception {
-        Optional<TransactionVerdict> checked = TransactionCheck.run(common, List.of(ledger.toFile()), topic -> true);
+    static Optional<TransactionVerdict> checkLedger(Session common, LabJournal journal, Path ledger, LabVerdict verdict)
+            throws Exception {
+        Optional<TransactionVerdict> checked =
+                TransactionCheck.run(ResultWriter.recordingIn(common), List.of(ledger.toFile()), topic -> true);
         if (checked.isPresent()) {
             TransactionVerdict result = checked.get();
             result.requireNotInterrupted();

@@ -2,11 +2,12 @@ package scripts.lib.experiments.lab;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import scripts.lib.analysis.report.CompletedChecks;
 import scripts.lib.analysis.report.Headline;
 import scripts.lib.analysis.report.RunAdvice;
 import scripts.lib.analysis.report.Severity;
@@ -19,10 +20,13 @@ import scripts.lib.checks.delivery.LoadVerdict;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.transactions.TransactionVerdict;
+import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -77,15 +81,31 @@ public final class LabVerdict extends RunVerdict {
     /** What was answered about a mystery; empty if there was none. */
     List<MysteryAnswers.GradedAnswer> answers = List.of();
 
-    /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
+    /** The exit code, the last line, the notebook and verdict.json all present this result. */
+    RunResult runResult() {
+        List<CheckResult> checks = new ArrayList<>();
+        verdicts().forEach(verdict -> checks.add(0, verdict.checkResult()));
+        if (replicas != null) {
+            checks.add(0, replicas.checkResult());
+        }
+
+        Map<String, Boolean> conditions = new LinkedHashMap<>();
+        expectations.forEach(result -> conditions.merge(result.condition(), result.isMet(), Boolean::logicalAnd));
+
+        boolean isUnfinished = isAborted() || !isAnswered();
+        int otherExitCode = failures.isEmpty() && rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED;
+        return new RunResult(
+                scenarioName, checks, Set.of(), conditions, List.copyOf(unchecked), isUnfinished, otherExitCode);
+    }
+
+    @Override
+    public Result result() {
+        return runResult().result();
+    }
+
     @Override
     public int exitCode() {
-        return new VerdictRule()
-                .addAll(verdicts())
-                .failIf(hasFailed())
-                .doubtIf(isAborted() || !isAnswered() || (replicas != null && replicas.exitCode() != Cli.OK))
-                .otherwiseExitWith(failures.isEmpty() && rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED)
-                .exitCode();
+        return runResult().exitCode();
     }
 
     private boolean isAborted() {
@@ -119,12 +139,7 @@ public final class LabVerdict extends RunVerdict {
     /** Returns whether something is proved wrong, also where other questions have no answer. */
     @Override
     public boolean hasFailed() {
-        return hasFailedCheck() || firstUnmetExpectation().isPresent();
-    }
-
-    private boolean hasFailedCheck() {
-        boolean areDifferent = replicas != null && replicas.exitCode() == Cli.ANOMALY;
-        return areDifferent || Verdict.worst(verdicts()) == Verdict.Result.FAIL;
+        return runResult().hasFailed();
     }
 
     private Optional<ScenarioExpectations.Result> firstUnmetExpectation() {
@@ -193,13 +208,7 @@ public final class LabVerdict extends RunVerdict {
 
     /** Returns the results of the checks so far, as the HTML report shows them. */
     Headline headline(Messages words) {
-        CompletedChecks checks = new CompletedChecks(scenarioName, unchecked);
-        verdicts().forEach(checks::add);
-        if (replicas != null) {
-            checks.add(replicas);
-        }
-        expectations.forEach(result -> checks.addExpectation(result.condition(), result.isMet()));
-        return checks.headline(words.language);
+        return Headline.of(runResult(), words.language);
     }
 
     /** Appends the explanation of an unmet expectation, and the command that shows the details of each failure. */
@@ -207,7 +216,8 @@ public final class LabVerdict extends RunVerdict {
         String text = failure;
         if (firstUnmetExpectation().isPresent()) {
             ScenarioExpectations.Result unmet = firstUnmetExpectation().get();
-            String opening = hasFailedCheck() ? words.text("verdict.also-unmet", unmet.condition()) + " " : "";
+            String opening =
+                    runResult().hasFailedCheck() ? words.text("verdict.also-unmet", unmet.condition()) + " " : "";
             text += "\n" + opening + unmet.describe();
         }
 
@@ -266,7 +276,7 @@ public final class LabVerdict extends RunVerdict {
         if (load != null) junit.add("load", load);
         if (replicas != null) replicas.addTo(junit);
         JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run completed");
-        if (isAborted() || name().equals("incomplete")) {
+        if (isAborted() || result() == Result.INCOMPLETE) {
             junit.addError(question, ended);
         } else {
             junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
@@ -306,13 +316,16 @@ public final class LabVerdict extends RunVerdict {
         }
         if (delivery != null) delivery.addTo(json, acks, words);
         program.ifPresent(own -> json.with("program", own.fields()));
-        if (word != null) json.with("word", word.fields());
+        if (word != null) json.with("word", ResultWriter.fields(word));
         if (readers != null)
             json.with(
-                    "readers", readers.verdicts().stream().map(Verdict::fields).toList());
+                    "readers",
+                    readers.verdicts().stream().map(ResultWriter::fields).toList());
         if (group != null) group.addTo(json);
         if (!transactions.isEmpty()) {
-            json.with("transactions", transactions.stream().map(Verdict::fields).toList());
+            json.with(
+                    "transactions",
+                    transactions.stream().map(ResultWriter::fields).toList());
         }
         if (!unchecked.isEmpty()) {
             json.with("unchecked", List.copyOf(unchecked));

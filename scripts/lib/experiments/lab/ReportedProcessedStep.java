@@ -10,8 +10,9 @@ import scripts.lib.checks.reported.RecordId;
 import scripts.lib.checks.reported.ReportedProcessedCheck;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.workload.UserGroup;
@@ -50,23 +51,26 @@ public final class ReportedProcessedStep {
      *
      * @param verdicts the verdicts on the program's traffic
      */
-    List<ReportedVerdict> check(Cli.Common common, UserGroup group, List<Verdict<?>> verdicts) throws Exception {
+    List<ReportedVerdict> check(Session common, UserGroup group, List<Verdict<?>> verdicts) throws Exception {
         if (reported == null) {
             boolean lacksEvidence =
                     guarantee.forbidsDuplicates() && verdicts.stream().noneMatch(DeliveryVerdict.class::isInstance);
-            return lacksEvidence ? List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common)) : List.of();
+            return lacksEvidence
+                    ? List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(ResultWriter.recordingIn(common)))
+                    : List.of();
         }
 
-        follower.finish(common.options.timeout.toMillis());
+        follower.finish(common.timeout().toMillis());
         if (group.program().hadSeveralProcesses()) {
             follower.recordSeveralWriters();
         }
 
         var ledgers = List.of(directory.file("consumers.jsonl").toFile());
-        List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, new TopicFilter());
+        List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, TopicFilter.ALL);
         if (committed.isEmpty() && !verdicts.isEmpty()) {
-            return List.of(ReportedProcessedCheck.reportNoCommits(common, reported));
+            return List.of(ReportedProcessedCheck.reportNoCommits(ResultWriter.recordingIn(common), reported));
         }
-        return ReportedProcessedCheck.run(common, reported, recordId, committed, follower.whyLinesMayBeLost(committed));
+        return ReportedProcessedCheck.run(
+                ResultWriter.recordingIn(common), reported, recordId, committed, follower.whyLinesMayBeLost(committed));
     }
 }

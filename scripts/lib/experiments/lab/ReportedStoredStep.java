@@ -9,12 +9,13 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.reported.StoredOptions;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.options.checks.StoredOptions;
 
 /**
  * Checks that the log contains every record that the user's producer reported as stored. The step is skipped unless
@@ -27,7 +28,7 @@ public final class ReportedStoredStep {
     private final EndOffsets initialEndOffsets;
 
     /** Saves the end offsets of all topics, so create the step before the producer starts. */
-    public ReportedStoredStep(LabOptions labOptions, LabJournal journal, Cli.Common common) throws Exception {
+    public ReportedStoredStep(LabOptions labOptions, LabJournal journal, Session common) throws Exception {
         options = labOptions.storedOptions;
         guarantee = labOptions.guarantee.value;
         this.journal = journal;
@@ -35,7 +36,7 @@ public final class ReportedStoredStep {
     }
 
     /** Checks the topics that the delivery check found, and stores the result in {@code verdict}. */
-    void check(Cli.Common common, LabFolder directory, LabVerdict verdict) throws Exception {
+    void check(Session common, LabFolder directory, LabVerdict verdict) throws Exception {
         if (options.stored == null || verdict.delivery == null) {
             return;
         }
@@ -52,8 +53,8 @@ public final class ReportedStoredStep {
         topics.retainAll(DeliveryCheck.withoutInternalTopics(
                 topics, directory.file("ledger.jsonl").toFile()));
 
-        ReportedVerdict result =
-                ReportedStoredCheck.run(common, reported, options.recordId(), topics, initialEndOffsets.offsets());
+        ReportedVerdict result = ReportedStoredCheck.run(
+                ResultWriter.recordingIn(common), reported, options.recordId(), topics, initialEndOffsets.offsets());
         result.requireNotInterrupted();
         verdict.word = result;
 

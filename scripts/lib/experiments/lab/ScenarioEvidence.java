@@ -86,7 +86,7 @@ final class ScenarioEvidence {
             throws InterruptedException {
         try {
             if (scenario.hasTransactions()) {
-                transactions.compareWithLog(rig.cluster().common).emit(journal, explain(verdict, wireFaults));
+                transactions.compareWithLog(rig.cluster().session).emit(journal, explain(verdict, wireFaults));
             } else if (history.isPresent()) {
                 boolean hasLoss = verdict.totalLost() > 0;
                 boolean isAboutQuorum = hasExpectations() && !hasLoss && !has(Fault.Effect.POWER_LOSS);
@@ -98,7 +98,7 @@ final class ScenarioEvidence {
         } catch (InterruptException e) {
             throw new InterruptedException();
         } catch (ExecutionException | RuntimeException e) {
-            rig.cluster().common.say("%s", journal.text("evidence.missing", Cli.reason(e)));
+            rig.cluster().session.say("%s", journal.text("evidence.missing", Cli.reason(e)));
         }
     }
 
@@ -150,7 +150,7 @@ final class ScenarioEvidence {
     }
 
     private boolean flushesEveryRecord() throws ExecutionException, InterruptedException {
-        try (Admin admin = rig.cluster().common.admin()) {
+        try (Admin admin = rig.cluster().session.admin()) {
             ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, LabProducer.TOPIC);
             Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
             return "1"
@@ -160,7 +160,7 @@ final class ScenarioEvidence {
     }
 
     private int featureLevel(String feature) throws ExecutionException, InterruptedException {
-        try (Admin admin = rig.cluster().common.admin()) {
+        try (Admin admin = rig.cluster().session.admin()) {
             var range = admin.describeFeatures()
                     .featureMetadata()
                     .get()

@@ -13,7 +13,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Await;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.workload.TransactionalProducer;
@@ -59,7 +59,7 @@ final class TransactionHistory {
     }
 
     /** Reads the topic as an application would. */
-    Evidence compareWithLog(Cli.Common common) throws InterruptedException {
+    Evidence compareWithLog(Session common) throws InterruptedException {
         List<TopicPartition> partitions = operations.stream()
                 .filter(operation -> operation.key != null)
                 .map(operation -> new TopicPartition(TransactionalProducer.TOPIC, operation.partition))
@@ -74,14 +74,14 @@ final class TransactionHistory {
         try (var consumer = newConsumer(common, "read_committed")) {
             consumer.assign(partitions);
             stableOffsets = consumer.endOffsets(partitions);
-            visible = readKeys(consumer, stableOffsets, common.options.timeout);
+            visible = readKeys(consumer, stableOffsets, common.timeout());
         }
 
         // An open transaction blocks every record beyond the last stable offset.
         try (var consumer = newConsumer(common, "read_uncommitted")) {
             consumer.assign(partitions);
             stableOffsets.forEach(consumer::seek);
-            return toTable(visible, readKeys(consumer, consumer.endOffsets(partitions), common.options.timeout));
+            return toTable(visible, readKeys(consumer, consumer.endOffsets(partitions), common.timeout()));
         }
     }
 
@@ -100,7 +100,7 @@ final class TransactionHistory {
         return keys;
     }
 
-    private static KafkaConsumer<String, String> newConsumer(Cli.Common common, String isolation) {
+    private static KafkaConsumer<String, String> newConsumer(Session common, String isolation) {
         Properties settings =
                 common.client("isolation.level", isolation, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());

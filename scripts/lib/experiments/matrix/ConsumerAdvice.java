@@ -30,7 +30,7 @@ final class ConsumerAdvice extends MatrixAdvice {
 
     private static String describe(ProcessingMode mode, MatrixRuns runs) {
         if (runs.isEmpty()) return "";
-        int failed = runs.where(run -> run.verdict().equals("fail")).size();
+        int failed = runs.where(run -> run.hasFailed()).size();
         String inRuns = "In " + count(runs.size(), "run");
         String skipped = count(runs.sum(SKIPPED), "record");
         String repeated = count(runs.sum(TWICE), "record");

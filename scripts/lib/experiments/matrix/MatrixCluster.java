@@ -13,7 +13,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
@@ -24,6 +23,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.NamedCluster;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.LivePrograms;
@@ -33,6 +33,7 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.faults.node.CommandEvidence;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.power.PowerCut;
+import scripts.lib.options.checks.StoredOptions;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.steps.killnode.Access;
@@ -84,7 +85,7 @@ public final class MatrixCluster {
     }
 
     Admin admin() throws Exception {
-        return cluster.common.lastingAdmin();
+        return cluster.session.lastingAdmin();
     }
 
     void say(String format, Object... args) {
@@ -202,7 +203,7 @@ public final class MatrixCluster {
 
     /** Names the cluster whose nodes will be broken, and on a terminal leaves time to think better of it. */
     public void announce(boolean isTerminal) throws Exception {
-        FoundCluster.announce(cluster.common, words, isTerminal);
+        FoundCluster.announce(cluster.session, words, isTerminal);
     }
 
     /** Refuses to cut the power of a cluster with other topics than those of a matrix. */
@@ -309,14 +310,19 @@ public final class MatrixCluster {
     void createTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
         var layout = new TopicLayout(Optional.of(partitions), Optional.of((short) 3), List.of(), configs);
         var settings = new Creator.Settings(List.of(topic), layout, false, cluster.patience());
-        Clients clients = cluster.common.clients();
+        Clients clients = cluster.session.clients();
         try (var client = ConnectedAdmin.open(clients)) {
             new Creator(client, clients, settings, ready -> {}).create();
         }
     }
 
     /** Returns what a check needs. @param listener gets its findings */
-    Cli.Common connection(String check, Consumer<Map<String, Object>> listener) {
+    Session connection(String check, Consumer<Map<String, Object>> listener) {
         return cluster.connection(check, ExperimentCluster.quiet(), listener);
+    }
+
+    /** Returns a step whose output and events are discarded. */
+    Cli.Common silentStep() {
+        return common.forStep("failover-matrix", ExperimentCluster.quiet(), event -> {});
     }
 }

@@ -36,7 +36,7 @@ final class MatrixExperiment<T> implements Experiment {
 
     /** If a fault lacks evidence, the records are still checked, and the matrix notes the doubt. */
     T run(MatrixCluster matrix, List<String> topics) throws Exception {
-        Cli.Common silent = matrix.connection("failover-matrix", event -> {});
+        Cli.Common silent = matrix.silentStep();
         LabJournal journal = new LabJournal(silent, LabJournal.messages("en"), Writer.nullWriter(), failure -> {});
         ClusterWatch watch = new ClusterWatch(matrix.cluster, topics, snapshot -> {});
         Optional<Exception> missingEvidence =

@@ -23,8 +23,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupOffsets;
-import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.GroupProtocol;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.KafkaSettings;
 import scripts.lib.experiments.engine.LabJournal;
@@ -49,7 +49,7 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         this.cell = cell;
         this.load = load;
         name = chooseName(load);
-        GroupOptions options = new GroupOptions();
+        GroupSettings options = new GroupSettings();
         options.topic = load.topic;
         options.group = name;
         options.members = MatrixLoad.PARTITIONS;

@@ -16,6 +16,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
@@ -79,7 +80,7 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
 
     /** Returns the node that is the active controller. */
     int controller() throws Exception {
-        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        return QuorumQuery.describe(admin).leaderId();
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.*;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
@@ -19,6 +18,7 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.TextDecoder;
+import scripts.lib.options.checks.StoredOptions;
 
 /**
  * Stores the runs of a matrix in its output directory, so that the same command can resume. Each run is a line of

@@ -3,6 +3,7 @@ package scripts.lib.experiments.matrix;
 import static scripts.lib.experiments.matrix.Measure.*;
 
 import java.util.*;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
@@ -13,10 +14,10 @@ import scripts.lib.experiments.workload.ProgramReport;
  *
  * @param program what is known of a producer of the user's own; null: it was the lab's
  */
-public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, ProgramReport program)
+public record MatrixRun(Plan plan, Map<Measure, Long> measures, Outcome result, ProgramReport program)
         implements MatrixResults.Run {
     /** A run with the lab's own clients. */
-    MatrixRun(Plan plan, Map<Measure, Long> measures, Result result) {
+    MatrixRun(Plan plan, Map<Measure, Long> measures, Outcome result) {
         this(plan, measures, result, null);
     }
 
@@ -33,7 +34,7 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
     }
 
     /** @param reasons why the run is not complete; a run that broke off has nothing else */
-    record Result(String verdict, long tookMs, List<String> reasons) {}
+    record Outcome(Result verdict, long tookMs, List<String> reasons) {}
 
     /** Returns a run that came to no end: it is done again. */
     static MatrixRun brokenOff(Plan plan, String why, long tookMs) {
@@ -41,7 +42,8 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
         plan.cell().kind().measures.forEach(measure -> none.put(measure, 0L));
         none.keySet().removeAll(TIMES);
         none.remove(SAID_LOST); // nobody was asked
-        return new MatrixRun(plan, none, new Result("incomplete", tookMs, List.of("the run was aborted: " + why)));
+        return new MatrixRun(
+                plan, none, new Outcome(Result.INCOMPLETE, tookMs, List.of("the run was aborted: " + why)));
     }
 
     @Override
@@ -64,13 +66,21 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
     }
 
     String verdict() {
-        return result.verdict();
+        return result.verdict().word();
+    }
+
+    boolean hasFailed() {
+        return result.verdict() == Result.FAIL;
+    }
+
+    boolean hasPassed() {
+        return result.verdict() == Result.PASS;
     }
 
     /** Returns what this run may be counted for: what was not read to the end may still hold anything. */
     Proof proof() {
         boolean isAcknowledged = cell().kind() == MatrixKind.CONSUMERS || count(ACKNOWLEDGED) > 0;
-        if (verdict().equals("fail") || verdict().equals("pass") && isAcknowledged) return Proof.CHECKED;
+        if (hasFailed() || hasPassed() && isAcknowledged) return Proof.CHECKED;
         return isWithoutPromise() ? Proof.NOTHING_PROMISED : Proof.UNFINISHED;
     }
 
@@ -171,8 +181,8 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
         return new MatrixRun(
                 new Plan(cell, (Integer) line.get("run"), rate, number(line.get("holdMs"))),
                 measures,
-                new Result(
-                        (String) line.get("verdict"),
+                new Outcome(
+                        Result.ofWord((String) line.get("verdict")),
                         number(line.get("tookMs")),
                         reasons.stream().map(String::valueOf).toList()),
                 ProgramReport.fromFields((Map<?, ?>) line.get("program")));

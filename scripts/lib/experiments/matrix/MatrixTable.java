@@ -142,7 +142,7 @@ final class MatrixTable implements ResultTable {
 
     private static boolean mayHaveLostMore(MatrixRun run) {
         boolean isIncomplete = run.count(UNSEEN) > 0 || !run.result().reasons().isEmpty();
-        return run.verdict().equals("fail") && isIncomplete;
+        return run.hasFailed() && isIncomplete;
     }
 
     private static String reasons(MatrixRuns runs) {

@@ -25,9 +25,10 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.VerdictRule;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
 /**
@@ -57,7 +58,7 @@ final class MatrixTrial {
     MatrixRun run() throws Exception {
         MatrixRun run = measure();
         return cluster.doubtAboutFault
-                .filter(doubt -> !run.verdict().equals("fail"))
+                .filter(doubt -> !run.hasFailed())
                 .map(doubt -> MatrixRun.brokenOff(plan, doubt, tookMs()))
                 .orElse(run);
     }
@@ -94,7 +95,7 @@ final class MatrixTrial {
                 .get(0);
         verdict.requireNotInterrupted();
         boolean isKept = cell.isPromised() || cell.isOfOwnProducer();
-        if (isKept && !verdict.verdict().equals("pass")) keep(load.ledger, verdict.verdict(), findings);
+        if (isKept && verdict.result() != Result.PASS) keep(load.ledger, verdict.result(), findings);
         MatrixRun run = result(plan, measured, verdict, tookMs());
         if (cluster.word.stored != null) run = withItsWord(run, load.topic, logStart);
         return new MatrixRun(
@@ -105,19 +106,19 @@ final class MatrixTrial {
     private MatrixRun withItsWord(MatrixRun run, String topic, long logStart) throws Exception {
         ReportedRecords said = new ReportedRecords("--stored", cluster.word.stored);
         ProgramOutput.readLog(folder.output(), logStart, said);
-        Cli.Common common = cluster.connection("check-delivery", event -> {});
-        ReportedVerdict word = ReportedStoredCheck.run(common, said, cluster.word.recordId(), Set.of(topic), Map.of());
+        Session common = cluster.connection("check-delivery", event -> {});
+        ReportedVerdict word = ReportedStoredCheck.run(
+                ResultWriter.recordingIn(common), said, cluster.word.recordId(), Set.of(topic), Map.of());
         word.requireNotInterrupted();
         Map<Measure, Long> measures = new EnumMap<>(run.measures());
         measures.put(SAID_LOST, word.count(ReportedAnomaly.NOT_STORED));
         List<String> reasons = Stream.concat(run.result().reasons().stream(), word.incomplete().stream())
                 .toList();
-        String verdict = new VerdictRule()
-                .add(Verdict.Result.ofWord(run.verdict()))
+        Result verdict = new VerdictRule()
+                .add(run.result().verdict())
                 .add(word.outcome().result())
-                .result()
-                .word();
-        return new MatrixRun(plan, measures, new MatrixRun.Result(verdict, tookMs(), reasons));
+                .result();
+        return new MatrixRun(plan, measures, new MatrixRun.Outcome(verdict, tookMs(), reasons));
     }
 
     private PowerLoss powerLoss() {
@@ -138,10 +139,10 @@ final class MatrixTrial {
         measures.put(LANDED, verdict.ledger().landed());
         measures.put(ABSENT, verdict.ledger().absent());
         measures.put(FAILED, verdict.ledger().failed());
-        boolean provesNothing =
-                verdict.acknowledged() == 0 && !verdict.verdict().equals("fail");
-        String named = provesNothing ? "incomplete" : verdict.verdict();
-        return new MatrixRun(plan, measures, new MatrixRun.Result(named, tookMs, verdict.incomplete()));
+        boolean provesNothing = verdict.acknowledged() == 0;
+        Result named =
+                new VerdictRule().add(verdict.result()).doubtIf(provesNothing).result();
+        return new MatrixRun(plan, measures, new MatrixRun.Outcome(named, tookMs, verdict.incomplete()));
     }
 
     /** The anomalies without a measure make the verdict incomplete, and appear among its reasons. */
@@ -187,7 +188,7 @@ final class MatrixTrial {
         Path ledger = folder.ledgerOf(load.topic + "own");
         try (MatrixUserGroup group = new MatrixUserGroup(load, plan, ledger, folder.output())) {
             MatrixRun run = group.run();
-            if (run.verdict().equals("fail")) keep(ledger, "fail", group.findings);
+            if (run.hasFailed()) keep(ledger, Result.FAIL, group.findings);
             return run;
         } finally {
             Files.deleteIfExists(ledger);
@@ -195,11 +196,11 @@ final class MatrixTrial {
     }
 
     private MatrixRun check(Map<Measure, Long> measured, Path ledger) throws Exception {
-        Cli.Common common = cluster.connection("check-processing", event -> {});
-        ProcessingVerdict verdict = ProcessingChecker.check(common, List.of(ledger.toFile()));
+        Session common = cluster.connection("check-processing", event -> {});
+        ProcessingVerdict verdict = ProcessingChecker.check(ResultWriter.recordingIn(common), List.of(ledger.toFile()));
         verdict.requireNotInterrupted();
-        if (verdict.verdict().equals("fail")) { // the mode promises that this does not happen
-            keep(ledger, "fail", List.of(verdict.fields().asMap()));
+        if (verdict.hasFailed()) { // the mode promises that this does not happen
+            keep(ledger, Result.FAIL, List.of(ResultWriter.fields(verdict).asMap()));
         }
         return result(plan, measured, verdict, tookMs());
     }
@@ -213,7 +214,7 @@ final class MatrixTrial {
         measures.put(OUTPUT_TWICE, verdict.count(ProcessingAnomaly.OUTPUT_TWICE));
         measures.put(OTHER, others(verdict));
         measures.put(BEHIND, verdict.counts().behind());
-        return new MatrixRun(plan, measures, new MatrixRun.Result(verdict.verdict(), tookMs, verdict.incomplete()));
+        return new MatrixRun(plan, measures, new MatrixRun.Outcome(verdict.result(), tookMs, verdict.incomplete()));
     }
 
     /** Returns how many other anomalies were found that the mode excludes. */
@@ -227,11 +228,11 @@ final class MatrixTrial {
 
     // ---- The check ----
 
-    private void keep(Path ledger, String verdict, List<Map<String, Object>> findings) throws Exception {
+    private void keep(Path ledger, Result verdict, List<Map<String, Object>> findings) throws Exception {
         Path kept = folder.keepAnomalies(ledger, findings);
         cluster.say(
                 "   The verdict is '%s', so the ledger was saved as %s. The findings are in anomalies-verdicts.jsonl"
                         + " in the same directory.",
-                verdict, kept);
+                verdict.word(), kept);
     }
 }

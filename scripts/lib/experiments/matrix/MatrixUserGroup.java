@@ -103,7 +103,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         return measures;
     }
 
-    private MatrixRun.Result summarize(List<Verdict<?>> verdicts, boolean isCaughtUp) {
+    private MatrixRun.Outcome summarize(List<Verdict<?>> verdicts, boolean isCaughtUp) {
         List<String> incompleteReasons = new ArrayList<>();
         verdicts.forEach(verdict -> incompleteReasons.addAll(verdict.incomplete()));
         if (!isCaughtUp) {
@@ -114,7 +114,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         VerdictRule rule = new VerdictRule().addAll(verdicts).doubtIf(!isCaughtUp);
 
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return new MatrixRun.Result(rule.result().word(), elapsedMs, incompleteReasons);
+        return new MatrixRun.Outcome(rule.result(), elapsedMs, incompleteReasons);
     }
 
     @Override

@@ -88,7 +88,7 @@ final class ProducerAdvice extends MatrixAdvice {
         String settings = "acks=all, min ISR " + list(complete, MIN_ISR, "or")
                 + (allFlushed ? ", flush.messages=1" : "") + " and idempotence";
         String faults = " The tests with these settings covered " + list(complete, FAULT, "and") + ".";
-        if (!complete.where(run -> !run.verdict().equals("pass")).isEmpty()) {
+        if (!complete.where(run -> !run.hasPassed()).isEmpty()) {
             return List.of("At least one run failed the check even with " + settings + "." + faults
                     + " Investigate the failed runs first.");
         }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.options.checks.StoredOptions;
 
 /** The {@code failover-matrix} options that replace the built-in producer or consumers with the user's programs. */
 public final class ProgramOptions {

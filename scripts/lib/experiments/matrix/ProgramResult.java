@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import scripts.lib.checks.reported.ReportedAnomaly;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 
@@ -20,7 +21,7 @@ record ProgramResult(
         Plan plan,
         Map<String, Long> counts,
         ProgramHistory.Result history,
-        String verdict,
+        Result outcome,
         List<String> notes,
         List<?> examples,
         String logFileName)
@@ -43,6 +44,10 @@ record ProgramResult(
         }
     }
 
+    String verdict() {
+        return outcome.word();
+    }
+
     long count(String field) {
         return counts.get(field);
     }
@@ -54,7 +59,7 @@ record ProgramResult(
 
     @Override
     public boolean isFinished() {
-        return !verdict.equals("incomplete");
+        return outcome != Result.INCOMPLETE;
     }
 
     @Override
@@ -69,7 +74,7 @@ record ProgramResult(
         return fields.with("reordered", history.reordered())
                 .with("silenceMs", history.longestStallMs())
                 .with("back", history.hasResumed())
-                .with("verdict", verdict)
+                .with("verdict", verdict())
                 .with("notes", notes)
                 .with("examples", examples)
                 .with("log", logFileName);
@@ -97,7 +102,13 @@ record ProgramResult(
                 ((List<?>) json.get("notes")).stream().map(String::valueOf).toList();
         List<?> examples = (List<?>) json.get("examples");
         return new ProgramResult(
-                plan, counts, history, getString(json, "verdict"), notes, examples, getString(json, "log"));
+                plan,
+                counts,
+                history,
+                Result.ofWord(getString(json, "verdict")),
+                notes,
+                examples,
+                getString(json, "log"));
     }
 
     private static String getString(Map<String, Object> json, String field) {

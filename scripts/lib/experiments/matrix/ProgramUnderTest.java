@@ -12,7 +12,9 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.RunningProgram;
@@ -61,12 +63,11 @@ final class ProgramUnderTest {
         responseDropper = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
                 ? Optional.of(new ResponseDropper(cluster.cluster, ProgramDirectory.prepareLedger(log)))
                 : Optional.empty();
-        String bootstrap =
-                responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.options.bootstrapServer);
+        String bootstrap = responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.session.addresses());
 
         ProgramCommand command = new ProgramCommand("--programs", plan.program().command());
         program = new RunningProgram(
-                command, Map.of("topic", topic, "bootstrap", bootstrap), cluster.cluster.common, log);
+                command, Map.of("topic", topic, "bootstrap", bootstrap), cluster.cluster.session, log);
     }
 
     /** Returns true if the program has reported enough records, has stalled or has exited. Poll this regularly. */
@@ -99,12 +100,11 @@ final class ProgramUnderTest {
 
     /** Compares the reported records with the contents of the topic. */
     ProgramResult check(ProgramHistory.Timeline timeline) throws Exception {
-        Cli.Common common = cluster.connection("check-delivery", event -> {});
-        common.options.timeout = LOG_IDLE_TIMEOUT;
+        Session common = cluster.connection("check-delivery", event -> {}).withTimeout(LOG_IDLE_TIMEOUT);
 
         ProgramHistory history = new ProgramHistory();
-        ReportedVerdict verdict =
-                ReportedStoredCheck.run(common, reported, cluster.word.recordId(), topic, history::addRecord);
+        ReportedVerdict verdict = ReportedStoredCheck.run(
+                ResultWriter.recordingIn(common), reported, cluster.word.recordId(), topic, history::addRecord);
         verdict.requireNotInterrupted();
 
         Map<String, Long> counts = new LinkedHashMap<>();
@@ -116,7 +116,7 @@ final class ProgramUnderTest {
 
         ProgramHistory.Result measured = history.result(reported.firstReportTimesMs(), timeline);
         List<?> examples = verdict.outcome().findings().examples();
-        return new ProgramResult(plan, counts, measured, verdict.verdict(), notes(verdict), examples, logFileName);
+        return new ProgramResult(plan, counts, measured, verdict.result(), notes(verdict), examples, logFileName);
     }
 
     private List<String> notes(ReportedVerdict verdict) {
@@ -133,7 +133,7 @@ final class ProgramUnderTest {
     }
 
     private String describe(ProgramExit exit) {
-        String lastLine = Cli.printable(exit.lastLine(cluster.cluster.common.secrets));
+        String lastLine = Cli.printable(exit.lastLine(cluster.cluster.session.secrets()));
         String quotedLine = lastLine.isEmpty() ? "" : " after printing '" + lastLine + "'";
         return "the program exited unexpectedly with code " + exit.code() + quotedLine;
     }

@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import scripts.lib.clients.group.GroupHistory;
-import scripts.lib.clients.group.GroupOptions;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.MemberProcess;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.MemberEvent;
 import scripts.lib.core.util.Await;
 import scripts.lib.faults.model.MemberFault;
@@ -42,12 +43,13 @@ public final class BuiltInGroup implements MemberFault.Group {
      * @param options the members' configuration
      * @param listener receives the members' events
      */
-    public BuiltInGroup(ExperimentCluster cluster, GroupOptions options, Consumer<Map<String, Object>> listener) {
+    public BuiltInGroup(ExperimentCluster cluster, GroupSettings options, Consumer<Map<String, Object>> listener) {
         this.cluster = cluster;
         this.listener = listener;
         groupId = options.group;
 
-        group = new ProcessingGroup(options, cluster.connection("resilient-consumer", cluster.err(), listener));
+        Session step = cluster.connection("resilient-consumer", cluster.err(), listener);
+        group = new ProcessingGroup(options, step, step);
     }
 
     /** Starts the members, and waits until every partition is assigned. */
@@ -160,7 +162,7 @@ public final class BuiltInGroup implements MemberFault.Group {
     }
 
     private void reportPausedMemberState(String state) {
-        listener.accept(Cli.newEvent(cluster.common.spec.name(), new MemberEvent(state, groupId, pausedMember.id)));
+        listener.accept(Cli.newEvent(cluster.session.commandName(), new MemberEvent(state, groupId, pausedMember.id)));
     }
 
     private MemberProcess findProcess(String member) {

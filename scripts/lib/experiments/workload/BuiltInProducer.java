@@ -20,9 +20,10 @@ import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.util.Await;
@@ -70,7 +71,7 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        Cli.Common connection = cluster.connection("resilient-producer", cluster.err(), cluster.common.listener);
+        Session connection = cluster.connection("resilient-producer", cluster.err(), cluster.session.listener());
         Map<String, String> overrides = new HashMap<>(Map.of("enable.idempotence", String.valueOf(load.isIdempotent)));
         if (load.isWitnessed) {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
@@ -80,7 +81,7 @@ public final class BuiltInProducer implements ProducingClient {
 
         SendSettings settings = settings(overrides);
         var events = new SendEvents(settings, connection::emit);
-        connection.writer = events::writeLater;
+        connection.writeEventsWith(events::writeLater);
         Clients clients = connection.clients();
         clients.properties().putAll(overrides);
         ClientHints.checkSpelling(clients.properties(), connection::say);
@@ -143,7 +144,7 @@ public final class BuiltInProducer implements ProducingClient {
     private Callable<Boolean> endOffsetGrowthCondition(TopicPartition partition) {
         List<Long> endOffsets = new ArrayList<>();
         return () -> {
-            try (Admin admin = cluster.common.admin()) {
+            try (Admin admin = cluster.session.admin()) {
                 ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(LIST_OFFSETS_TIMEOUT_MS);
                 long endOffset = admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
                         .partitionResult(partition)
@@ -198,8 +199,9 @@ public final class BuiltInProducer implements ProducingClient {
     }
 
     @Override
-    public List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
-        return List.of(DeliveryCheck.check(common, List.of(load.ledger.toFile()), null, powerLoss));
+    public List<DeliveryVerdict> check(Session common, PowerLoss powerLoss) throws Exception {
+        return List.of(
+                DeliveryCheck.check(ResultWriter.recordingIn(common), List.of(load.ledger.toFile()), null, powerLoss));
     }
 
     @Override

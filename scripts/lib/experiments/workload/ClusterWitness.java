@@ -9,8 +9,8 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
@@ -35,11 +35,11 @@ public final class ClusterWitness {
      */
     public ClusterWitness(ExperimentCluster cluster, Path ledgerFile, Consumer<Map<String, Object>> listener)
             throws Exception {
-        Cli.Common common = cluster.connection("witness", cluster.err(), listener);
+        Session common = cluster.connection("witness", cluster.err(), listener);
         events = WitnessLedger.queueEvents(common);
 
-        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
-        ledger = new WitnessLedger(ledgerFile, common);
+        Upstream upstream = new Upstream(Endpoint.parse(common.addresses()), common.client());
+        ledger = new WitnessLedger(ledgerFile, common, common);
         proxy = new WitnessProxy(new InetSocketAddress("localhost", ANY_FREE_PORT), upstream, ledger);
     }
 
@@ -49,14 +49,14 @@ public final class ClusterWitness {
     static ClusterWitness reportingOnlyFaults(ExperimentCluster cluster, Path ledgerFile) throws Exception {
         return new ClusterWitness(cluster, ledgerFile, event -> {
             if ("wire-fault".equals(event.get("type"))) {
-                cluster.common.listener.accept(event);
+                cluster.session.listener().accept(event);
             }
         });
     }
 
     /** Clients connect to the proxy without TLS, even if the proxy uses TLS to reach the brokers. */
     static String clientProtocol(ExperimentCluster cluster) {
-        return cluster.common.protocol().replaceFirst("(^|_)SSL$", "$1PLAINTEXT");
+        return cluster.session.protocol().replaceFirst("(^|_)SSL$", "$1PLAINTEXT");
     }
 
     /** Returns the address that clients must use as their bootstrap server. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.steps.resilientproducer.SendSummary;
@@ -49,7 +49,7 @@ public interface ProducingClient {
      *
      * @param powerLoss the run's power cuts, which may explain a loss
      */
-    List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception;
+    List<DeliveryVerdict> check(Session common, PowerLoss powerLoss) throws Exception;
 
     /** Returns what is known of a program of the user's own; nothing of the lab's producer. */
     default Optional<ProgramReport> report() {

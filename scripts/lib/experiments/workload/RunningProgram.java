@@ -11,6 +11,7 @@ import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramEnvironment;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 
@@ -32,8 +33,7 @@ public final class RunningProgram {
      * @param connection the run's connection to the tested cluster
      * @param output the file to which the program's stdout and stderr are appended
      */
-    public RunningProgram(
-            ProgramCommand command, Map<String, String> placeholders, Cli.Common connection, Path output) {
+    public RunningProgram(ProgramCommand command, Map<String, String> placeholders, Session connection, Path output) {
         this.output = output;
 
         ProcessBuilder builder =

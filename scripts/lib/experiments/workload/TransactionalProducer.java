@@ -34,7 +34,7 @@ public final class TransactionalProducer {
         transactionalId = "lab-" + runId;
         witness = ClusterWitness.reportingOnlyFaults(cluster, ledger);
 
-        Properties settings = cluster.common.client();
+        Properties settings = cluster.session.client();
         settings.putAll(Map.of(
                 "bootstrap.servers", witness.bootstrap(),
                 "security.protocol", ClusterWitness.clientProtocol(cluster),

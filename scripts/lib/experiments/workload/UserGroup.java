@@ -19,12 +19,15 @@ import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.PowerLoss;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 
 /**
  * Runs the user's consumer group behind a witness proxy. The program may use any language and any number of members.
@@ -61,11 +64,11 @@ public final class UserGroup {
 
     /** Starts the members, and waits until every partition is assigned. */
     public void start(ExecutorService background) throws Exception {
-        admin = cluster.common.lastingAdmin();
+        admin = cluster.session.lastingAdmin();
         groupOffsets = new GroupOffsets(admin, groupId, topic, false);
         partitionCount = groupOffsets.ends(OffsetSpec.latest()).size();
 
-        program.start(Map.of("topic", topic, "group", groupId), cluster.common.listener, this::commitStartOffsets);
+        program.start(Map.of("topic", topic, "group", groupId), cluster.session.listener(), this::commitStartOffsets);
         GroupAssignment assignment = new GroupAssignment(admin, groupId, topic);
         Callable<Boolean> isAssigned = () -> assignment.pollPartitions() == partitionCount;
         boolean hasStarted = program.awaitWhileRunning(ASSIGNMENT_TIMEOUT, () -> isShareGroup() || isAssigned.call());
@@ -152,15 +155,16 @@ public final class UserGroup {
      *
      * @param powerLoss the run's power cuts, which may explain a loss
      */
-    public List<Verdict<?>> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
+    public List<Verdict<?>> check(Session common, PowerLoss powerLoss) throws Exception {
         List<File> ledgers = List.of(program.ledger.toFile());
 
-        List<Verdict<?>> verdicts = new ArrayList<>(DeliveryCheck.checkGroups(common, ledgers));
+        List<Verdict<?>> verdicts =
+                new ArrayList<>(DeliveryCheck.checkGroups(ResultWriter.recordingIn(common), ledgers));
         if (verdicts.isEmpty()) {
             verdicts.add(noCommitsVerdict());
         }
 
-        verdicts.addAll(DeliveryCheck.checkWitnessed(common, ledgers, powerLoss));
+        verdicts.addAll(DeliveryCheck.checkWitnessed(ResultWriter.recordingIn(common), ledgers, powerLoss));
         return verdicts;
     }
 
@@ -168,7 +172,7 @@ public final class UserGroup {
         List<String> reasons = List.of("the group committed no offsets, so the check can't detect skipped records");
         Findings<ConsumerAnomaly> noFindings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
         Verdict.Outcome<ConsumerAnomaly> outcome =
-                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, noFindings, Set.of(), reasons, false);
+                new Verdict.Outcome<>(Result.INCOMPLETE, noFindings, Set.of(), reasons, false);
         return new ConsumerVerdict(outcome, groupId, topic, List.of(), 0, 0);
     }
 

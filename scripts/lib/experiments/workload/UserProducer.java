@@ -15,8 +15,10 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.StallEvent;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
@@ -74,7 +76,7 @@ public final class UserProducer implements ProducingClient {
 
     /** Forwards the event, and emits the same "stall" events as resilient-producer. */
     private void onWitnessEvent(Map<String, Object> event) {
-        cluster.common.listener.accept(event);
+        cluster.session.listener().accept(event);
 
         for (Gaps.Gap gap : writes.accept(event)) {
             if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
@@ -85,7 +87,7 @@ public final class UserProducer implements ProducingClient {
     }
 
     private int fetchPartitionCount() throws Exception {
-        try (Admin admin = cluster.common.admin()) {
+        try (Admin admin = cluster.session.admin()) {
             var descriptions =
                     admin.describeTopics(List.of(topic)).allTopicNames().get();
             return descriptions.get(topic).partitions().size();
@@ -146,9 +148,9 @@ public final class UserProducer implements ProducingClient {
     }
 
     @Override
-    public List<DeliveryVerdict> check(Cli.Common common, PowerLoss powerLoss) throws Exception {
+    public List<DeliveryVerdict> check(Session common, PowerLoss powerLoss) throws Exception {
         List<File> ledgers = List.of(program.ledger.toFile());
-        return worstFirst(DeliveryCheck.checkWitnessed(common, ledgers, powerLoss), topic);
+        return worstFirst(DeliveryCheck.checkWitnessed(ResultWriter.recordingIn(common), ledgers, powerLoss), topic);
     }
 
     /** Sorts by result and then by the number of lost records. In a tie, the lab's topic comes first. */

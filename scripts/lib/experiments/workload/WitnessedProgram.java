@@ -45,13 +45,13 @@ final class WitnessedProgram {
 
         Map<String, String> placeholders = new HashMap<>(values);
         placeholders.put("bootstrap", witness.bootstrap());
-        program = new RunningProgram(command, placeholders, cluster.common, output);
+        program = new RunningProgram(command, placeholders, cluster.session, output);
     }
 
     /** Returns the error message for a program that exited during startup, or empty if it is still running. */
     Optional<String> describeEarlyExit() {
         return program.unexpectedExit().map(exit -> {
-            String lastLine = exit.lastLine(cluster.common.secrets);
+            String lastLine = exit.lastLine(cluster.session.secrets());
             String key = lastLine.isEmpty() ? "program.ended-silent" : "program.ended-first";
             return cluster.words.text(key, command.line(), exit.code(), output, lastLine);
         });

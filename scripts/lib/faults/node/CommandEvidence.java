@@ -17,6 +17,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.util.Await;
 import scripts.lib.steps.killnode.Injector;
 import scripts.lib.steps.killnode.Target;
@@ -64,7 +65,7 @@ public final class CommandEvidence {
         }
 
         unaffectedNodes = Optional.of(names(unaffected));
-        long waitedSeconds = cluster.common.options.timeout.toSeconds();
+        long waitedSeconds = cluster.session.timeout().toSeconds();
         throw new Missing(cluster.words.text("external.unaffected", names(unaffected), waitedSeconds));
     }
 
@@ -103,7 +104,7 @@ public final class CommandEvidence {
             return true;
         }
 
-        Clients clients = cluster.common.clients();
+        Clients clients = cluster.session.clients();
         starting.values()
                 .removeIf(node -> node.port() > 0
                         && NodeClient.check(clients, new Node(node.id(), node.host(), node.port()), PROBE_TIMEOUT_MS)
@@ -119,8 +120,8 @@ public final class CommandEvidence {
     /** A recent fetch isn't enough, because it may have happened before the kill. */
     private Set<Integer> findFetchingVoters() throws InterruptedException {
         Set<Integer> fetching = new HashSet<>();
-        try (Admin admin = cluster.common.admin()) {
-            for (var voter : admin.describeMetadataQuorum().quorumInfo().get().voters()) {
+        try (Admin admin = cluster.session.admin()) {
+            for (var voter : QuorumQuery.describe(admin).voters()) {
                 long fetchMs = voter.lastFetchTimestamp().orElse(Long.MIN_VALUE);
                 if (fetchMs > firstFetchesMs.computeIfAbsent(voter.replicaId(), id -> fetchMs)) {
                     fetching.add(voter.replicaId());

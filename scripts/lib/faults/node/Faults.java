@@ -32,13 +32,15 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.observer.QuorumQuery;
 import scripts.lib.core.os.Platform;
 import scripts.lib.faults.model.ClusterSite;
 import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.Injection;
-import scripts.lib.faults.power.CutOptions;
+import scripts.lib.faults.power.CutSettings;
 import scripts.lib.faults.power.PowerCut;
 import scripts.lib.steps.killnode.Effect;
 import scripts.lib.steps.killnode.FaultRequest;
@@ -185,7 +187,7 @@ public class Faults {
 
     private List<Injector.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
         var fault = new FaultRequest(
-                List.of(target), FaultRequest.Mode.valueOf(signal.name()), true, cluster.common.options.timeout);
+                List.of(target), FaultRequest.Mode.valueOf(signal.name()), true, cluster.session.timeout());
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
         AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());
@@ -225,13 +227,13 @@ public class Faults {
     public Injection powerOff(String target, boolean isTorn) throws Exception {
         Instant before = Instant.now();
         long beganNanos = System.nanoTime();
-        CutOptions options = new CutOptions();
+        CutSettings options = new CutSettings();
         options.targets = List.of(target);
         options.force = true;
         options.torn = isTorn;
         options.onlyTopics = topics;
-        Cli.Common common = cluster.connection("power-off", cluster.err(), cluster.common.listener);
-        PowerCut cut = new PowerCut(cluster.dataDir().orElseThrow(), options, common);
+        Session session = cluster.connection("power-off", cluster.err(), cluster.session.listener());
+        PowerCut cut = new PowerCut(cluster.dataDir().orElseThrow(), options, session);
         cut.forecast = forecast;
         try {
             List<PowerCut.Loss> losses = cut.powerOff();
@@ -310,9 +312,9 @@ public class Faults {
         if (!left.isEmpty()) {
             String names = String.join(", ", left.stream().map(NodeSpec::name).toList());
             String command = cluster.restoreCommand(left);
-            cluster.common.say("%s", cluster.words.text("ended.not-started", names, command));
+            cluster.session.say("%s", cluster.words.text("ended.not-started", names, command));
         }
-        if (!links.faultedLinks().isEmpty()) cluster.common.say("%s", cluster.words.text("ended.links"));
+        if (!links.faultedLinks().isEmpty()) cluster.session.say("%s", cluster.words.text("ended.links"));
     }
 
     /** Returns the node that a role stands for now, in the words of kill-node. */
@@ -359,8 +361,8 @@ public class Faults {
 
     /** Returns a follower in sync; the active controller, which does more than follow, only where there is no other. */
     public int followerOf(TopicPartition partition) throws Exception {
-        try (Admin admin = cluster.common.admin()) {
-            int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        try (Admin admin = cluster.session.admin()) {
+            int controller = QuorumQuery.describe(admin).leaderId();
             TopicPartitionInfo info = admin.describeTopics(List.of(partition.topic()))
                     .allTopicNames()
                     .get()

@@ -11,7 +11,7 @@ import scripts.lib.cluster.embedded.ClusterLinks;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 
 /** Cuts, delays and heals the links between the nodes of an experiment's cluster, and tracks the faulted links. */
 public final class LinkFaultInjector {
@@ -49,8 +49,8 @@ public final class LinkFaultInjector {
     private void changeRules(UnaryOperator<LinkRules> change) throws Exception {
         // Scenarios with link faults run only on an embedded cluster, which always has a data directory.
         Path dataDir = cluster.dataDir().orElseThrow();
-        Cli.Common common = cluster.connection("cluster", cluster.err(), cluster.common.listener);
-        new ClusterLinks(dataDir).change(change, common);
+        Session session = cluster.connection("cluster", cluster.err(), cluster.session.listener());
+        new ClusterLinks(dataDir).change(change, session);
     }
 
     /** Returns the links that are cut or slow. */

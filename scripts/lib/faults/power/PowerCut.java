@@ -14,6 +14,7 @@ import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.os.OwnFiles;
@@ -34,16 +35,16 @@ public final class PowerCut {
     public static final String RACK = "rack:";
 
     private final LocalCluster cluster;
-    private final CutOptions options;
-    private final Cli.Common common;
+    private final CutSettings options;
+    private final Session session;
     private NodeControl control;
     /** As that of kill-node. */
     public Consumer<List<Effect>> forecast;
 
-    public PowerCut(Path dataDir, CutOptions options, Cli.Common common) {
+    public PowerCut(Path dataDir, CutSettings options, Session session) {
         cluster = new LocalCluster(dataDir);
         this.options = options;
-        this.common = common;
+        this.session = session;
     }
 
     private void open() throws IOException {
@@ -80,27 +81,27 @@ public final class PowerCut {
         open();
         requireRunning();
         Map<String, FlushPolicy> policies;
-        cluster.connect(common);
-        Clients clients = common.clients();
+        cluster.connect(session);
+        Clients clients = session.clients();
         try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
             policies = FlushPolicy.ofTopics(client.admin()); // now, since the dead do not answer
         }
         requireOnly(options.onlyTopics, policies.keySet());
 
         var fault = new FaultRequest(InputParser.expandStdin(nodesOrRoles()), FaultRequest.Mode.KILL, options.force);
-        control = new NodeControl(new Access(RuntimeKind.EMBEDDED, cluster.dataDir, null, null), common);
+        control = new NodeControl(new Access(RuntimeKind.EMBEDDED, cluster.dataDir, null, null), session);
         if (options.dryRun) {
             Plan plan = control.injector().plan(fault);
             preview(plan.nodes(), policies);
-            plan.describeDryRun().forEach(common::say);
-            common.emit(ForecastEvent.of("power-off", plan));
+            plan.describeDryRun().forEach(session::say);
+            session.emit(ForecastEvent.of("power-off", plan));
             return List.of();
         }
 
         try {
             return cut(control.inject(fault, forecast), policies);
         } catch (Exception e) {
-            control.injector().affected().forEach(node -> common.say("%s", stateOf(cluster.node(node.id()))));
+            control.injector().affected().forEach(node -> session.say("%s", stateOf(cluster.node(node.id()))));
             throw e instanceof IOException unwritten ? OwnFiles.unwritable(cluster.dataDir, unwritten) : e;
         }
     }
@@ -129,7 +130,7 @@ public final class PowerCut {
         for (LocalNode node : named()) {
             DiskCut cut = new DiskCut(node);
             if (cut.state() == DiskCut.State.HALF_MADE && !options.dryRun) {
-                try (DataLock held = new DataLock(cluster.dataDir, common)) {
+                try (DataLock held = new DataLock(cluster.dataDir, session)) {
                     cut.complete();
                 }
             }
@@ -177,13 +178,13 @@ public final class PowerCut {
         for (Target target : nodes) {
             DyingNode node = new DyingNode(cluster.node(target.id()), policies);
             List<DiskCut.End> ends = node.unflushed(Instant.now(), options.unsynced, options.torn);
-            common.say("%s", describe(target.name() + " would lose ", ends));
+            session.say("%s", describe(target.name() + " would lose ", ends));
         }
     }
 
     private List<Loss> cut(List<Injector.Done> dead, Map<String, FlushPolicy> policies) throws Exception {
         List<Loss> losses = new ArrayList<>();
-        try (DataLock held = new DataLock(cluster.dataDir, common)) {
+        try (DataLock held = new DataLock(cluster.dataDir, session)) {
             for (Injector.Done fault : dead) {
                 LocalNode node = cluster.node(fault.node().id());
                 if (node.process().isPresent()) {
@@ -203,9 +204,9 @@ public final class PowerCut {
     private Loss report(Injector.Done fault, List<DiskCut.End> ends) {
         long records = ends.stream().mapToLong(DiskCut.End::records).sum();
         String name = fault.node().name();
-        common.emit(
+        session.emit(
                 "power-cut", "node", fault.node().id(), "name", name, "partitions", ends.size(), "records", records);
-        common.print(describe(name + " lost ", ends));
+        session.print(describe(name + " lost ", ends));
         return new Loss(fault, ends.size(), records);
     }
 
@@ -225,14 +226,14 @@ public final class PowerCut {
         open();
         Cli.require(!named().isEmpty(), "With --undo, specify existing nodes by ID or name, or use 'all'.");
 
-        try (DataLock held = new DataLock(cluster.dataDir, common)) {
+        try (DataLock held = new DataLock(cluster.dataDir, session)) {
             for (LocalNode node : named()) {
                 DiskCut cut = new DiskCut(node);
                 if (cut.state() != DiskCut.State.WHOLE) {
                     cut.undo();
-                    common.emit("power-cut-undone", "node", node.id, "name", node.name);
+                    session.emit("power-cut-undone", "node", node.id, "name", node.name);
                 }
-                common.print(stateOf(node));
+                session.print(stateOf(node));
             }
         }
     }

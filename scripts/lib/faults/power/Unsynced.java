@@ -10,11 +10,11 @@ import scripts.lib.core.cli.InputParser;
  * How much of what was not flushed is lost: a share of it, or what is younger than an age, as the operating system
  * writes it back after some 30 s.
  */
-record Unsynced(double share, Duration age) {
+public record Unsynced(double share, Duration age) {
     static final Unsynced ALL = new Unsynced(1, null);
 
     /** Parses all, half, or a duration. */
-    static final class Converter implements ITypeConverter<Unsynced> {
+    public static final class Converter implements ITypeConverter<Unsynced> {
         @Override
         public Unsynced convert(String text) {
             return switch (text) {

@@ -2,8 +2,8 @@ package scripts.lib.faults.wire;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Reporter;
 
 /** An injected {@link WireFault}. It decides which requests the fault hits, counts the hits, and emits events. */
 public final class ActiveWireFault {
@@ -14,7 +14,7 @@ public final class ActiveWireFault {
     private static final long MIN_EVENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final WireFault fault;
-    private final Cli.Common common;
+    private final Reporter reporter;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final DelayedRequests delayedRequests = new DelayedRequests();
 
@@ -25,9 +25,9 @@ public final class ActiveWireFault {
     private long firstMatchNanos;
     private long lastEventNanos;
 
-    ActiveWireFault(WireFault fault, Cli.Common common) {
+    ActiveWireFault(WireFault fault, Reporter reporter) {
         this.fault = fault;
-        this.common = common;
+        this.reporter = reporter;
         stopped.thenRun(() -> emitEvent(new EventFields().with("ended", true)));
     }
 
@@ -132,6 +132,6 @@ public final class ActiveWireFault {
     private void emitEvent(EventFields details) {
         EventFields fields = new EventFields().with("fault", fault.text()).with("hits", hitCount);
         details.asMap().forEach(fields::with);
-        common.emit("wire-fault", fields.toArray());
+        reporter.emit("wire-fault", fields.toArray());
     }
 }

@@ -8,22 +8,22 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Reporter;
 
 /** The active faults of one {@code witness} proxy, in the order of their injection. This class is thread-safe. */
 public final class WireFaults {
     private final List<ActiveWireFault> activeFaults = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> nodeIdsByAddress = new ConcurrentHashMap<>();
     private final Map<Uuid, String> topicNamesById = new ConcurrentHashMap<>();
-    private final Cli.Common common;
+    private final Reporter reporter;
 
     /** @param common receives the {@code wire-fault} events */
-    public WireFaults(Cli.Common common) {
-        this.common = common;
+    public WireFaults(Reporter reporter) {
+        this.reporter = reporter;
     }
 
     public ActiveWireFault inject(WireFault fault) {
-        ActiveWireFault activeFault = new ActiveWireFault(fault, common);
+        ActiveWireFault activeFault = new ActiveWireFault(fault, reporter);
         activeFaults.add(activeFault);
         activeFault.whenStopped().thenRun(() -> activeFaults.remove(activeFault));
         return activeFault;

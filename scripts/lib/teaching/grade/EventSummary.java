@@ -13,6 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
 
@@ -78,6 +83,7 @@ final class EventSummary {
     long damagedLines;
 
     private final Map<String, List<Event>> checksByType = new TreeMap<>();
+    private Optional<Result> worstCheck = Optional.empty();
 
     /** Summarizes an event file. The result is empty if the path isn't a regular file. */
     static Optional<EventSummary> read(Path file) throws IOException {
@@ -104,9 +110,14 @@ final class EventSummary {
                 .map(Step::title);
     }
 
-    /** Returns the check results with the given event type, such as {@code load-verdict}. */
-    List<Event> checks(String type) {
-        return checksByType.getOrDefault(type, List.of());
+    /** Returns the events of the type in which this check stores its result. */
+    List<Event> checks(Check check) {
+        return checksByType.getOrDefault(ResultWriter.eventType(check), List.of());
+    }
+
+    /** Returns the worst result of any check, or nothing if no check has one. */
+    Optional<Result> worstCheck() {
+        return worstCheck;
     }
 
     List<Event> allChecks() {
@@ -151,6 +162,11 @@ final class EventSummary {
     }
 
     private void addCheck(Event check) {
+        ResultReader.verdictOf(check).ifPresent(result -> {
+            worstCheck = Optional.of(
+                    new VerdictRule().add(worstCheck.orElse(result)).add(result).result());
+        });
+
         List<Event> checks = checksByType.computeIfAbsent(check.type(), type -> new ArrayList<>());
         if (checks.size() < MAX_CHECKS_PER_TYPE) {
             checks.add(check);

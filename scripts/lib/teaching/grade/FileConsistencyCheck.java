@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import scripts.lib.checks.verdict.Check;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.os.ChecksumFile;
@@ -92,7 +93,7 @@ final class FileConsistencyCheck {
         if (hasProducerFinished) {
             compareAcks(ledger, producer);
         }
-        compareTotalWithChecks(RunFiles.LEDGER, ledger, events.checks("verdict"));
+        compareTotalWithChecks(RunFiles.LEDGER, ledger, events.checks(Check.DELIVERY));
     }
 
     private void compareAcks(LedgerSummary ledger, EventSummary.Producer producer) {
@@ -105,8 +106,7 @@ final class FileConsistencyCheck {
 
     private void checkLoadLedger() throws IOException {
         LedgerSummary.read(directory.resolve(RunFiles.LOAD_LEDGER))
-                .ifPresent(
-                        ledger -> compareTotalWithChecks(RunFiles.LOAD_LEDGER, ledger, events.checks("load-verdict")));
+                .ifPresent(ledger -> compareTotalWithChecks(RunFiles.LOAD_LEDGER, ledger, events.checks(Check.LOAD)));
     }
 
     /** At least one delivery check must have counted as many acknowledged records as the ledger. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.analysis.report.Severity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.teaching.mystery.MysteryAnswers;
@@ -71,10 +72,10 @@ public final class GradePage {
     }
 
     private Html header() {
-        String severityClass = switch (grades.exitCode()) {
-            case Cli.OK -> "pass";
-            case Cli.ANOMALY -> "fail";
-            default -> "incomplete";
+        Severity severityClass = switch (grades.exitCode()) {
+            case Cli.OK -> Severity.PASS;
+            case Cli.ANOMALY -> Severity.FAIL;
+            default -> Severity.INCOMPLETE;
         };
         return Html.of("div")
                 .with("class", "verdict " + severityClass)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TextTable;
@@ -77,7 +78,7 @@ public final class GradeTable {
         if (!run.hasUnfinishedStep()) {
             return run.verdict().isEmpty() ? EMPTY_CELL : run.verdict();
         }
-        String verdict = run.verdict().isEmpty() ? "incomplete" : run.verdict();
+        String verdict = run.result().orElse(Result.INCOMPLETE).word();
         return messages.text("grade.open-step", verdict, run.unfinishedStep());
     }
 

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.teaching.mystery.MysteryAnswers;
@@ -21,7 +23,7 @@ import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
  *
  * @param setup the run's settings, such as the student and the scenario
  * @param mystery the seed and the level of a mystery, or no fields if the run didn't record them
- * @param verdict {@code pass}, {@code fail} or {@code incomplete}, or empty if the run has no verdict
+ * @param result empty if the run has no verdict, or an unknown one
  * @param unfinishedStep the number of the first unfinished step, counted from 1, or 0 if all steps finished
  * @param answers the answers to mystery questions, followed by the guesses
  * @param busyMs how long the machine had no idle core
@@ -30,7 +32,7 @@ record GradedRun(
         Event setup,
         Event mystery,
         String language,
-        String verdict,
+        Optional<Result> result,
         int unfinishedStep,
         List<GradedAnswer> answers,
         List<FaultCost> faultCosts,
@@ -43,7 +45,8 @@ record GradedRun(
 
     /** Returns a placeholder for a submission that couldn't be read. */
     static GradedRun rejected(Remark reason, RunContent content) {
-        return new GradedRun(NO_FIELDS, NO_FIELDS, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+        return new GradedRun(
+                NO_FIELDS, NO_FIELDS, "", Optional.empty(), NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
     }
 
     /** Returns a placeholder that can still be recognized as a copy, so that damaging one file doesn't hide it. */
@@ -53,7 +56,16 @@ record GradedRun(
                     EventSummary.read(directory.resolve(RunFiles.EVENTS)).orElseGet(EventSummary::new);
             RunContent content = RunContent.read(directory, events.fingerprints);
             return new GradedRun(
-                    events.setup, NO_FIELDS, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+                    events.setup,
+                    NO_FIELDS,
+                    "",
+                    Optional.empty(),
+                    NO_STEP,
+                    List.of(),
+                    List.of(),
+                    0,
+                    List.of(reason),
+                    content);
         } catch (IOException | RuntimeException e) {
             return rejected(reason, RunContent.of(FileSignature.NONE));
         }
@@ -104,6 +116,15 @@ record GradedRun(
                 events.busyMs,
                 remarks,
                 RunContent.read(directory, events.fingerprints));
+    }
+
+    /** Returns the result as a word, or an empty string. */
+    String verdict() {
+        return result.map(Result::word).orElse("");
+    }
+
+    boolean hasPassed() {
+        return result.equals(Optional.of(Result.PASS));
     }
 
     /** Returns false for a placeholder, which is the only kind of run without a language. */
@@ -167,17 +188,22 @@ record GradedRun(
     }
 
     /**
-     * A failed or incomplete check in the event stream overrides verdict.json. A passed check doesn't, because a run
-     * can fail for other reasons. Without verdict.json, only a manual run has a verdict.
+     * A check in the event stream overrides a better verdict in verdict.json. It doesn't override a worse one, because
+     * a
+     * run can fail for other reasons. Without verdict.json, only a manual run has a verdict.
      */
-    private static String chooseVerdict(Optional<Event> verdictJson, EventSummary events, boolean isManualRun) {
-        String checked = VerdictConsistencyCheck.worstCheckVerdict(events);
+    private static Optional<Result> chooseVerdict(
+            Optional<Event> verdictJson, EventSummary events, boolean isManualRun) {
+        Optional<Result> checked = events.worstCheck();
         if (verdictJson.isEmpty()) {
-            return isManualRun ? checked : "";
+            return isManualRun ? checked : Optional.empty();
         }
 
-        String reported = verdictJson.get().text("verdict", "");
-        boolean useReported = checked.isEmpty() || (checked.equals("pass") && !reported.isEmpty());
+        Optional<Result> reported = ResultReader.verdictOf(verdictJson.get());
+        boolean haveChecksPassed = checked.equals(Optional.of(Result.PASS));
+        boolean useReported = checked.isEmpty()
+                || (haveChecksPassed && verdictJson.get().has("verdict"))
+                || reported.equals(Optional.of(Result.FAIL));
         return useReported ? reported : checked;
     }
 

@@ -161,7 +161,7 @@ public final class StudentResults {
         if (run.hasUnfinishedStep()) {
             return messages.text("result.unfinished", run.unfinishedStep());
         }
-        if (run.verdict().equals("pass") || entry.setting("scenario").equals("mystery")) {
+        if (run.hasPassed() || entry.setting("scenario").equals("mystery")) {
             return messages.text("result.fine");
         }
         return run.verdict().isEmpty()

@@ -1,21 +1,23 @@
 package scripts.lib.teaching.grade;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.checks.stored.ResultReader;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 
 /**
  * Compares verdict.json with the results that the checks wrote to the event stream. It also looks for contradictions
- * within either file.
+ * within either file. An edit can leave any value in any field, so this compares the raw JSON instead of results.
  */
 final class VerdictConsistencyCheck {
-    private static final List<String> VERDICTS_WORST_FIRST = List.of("fail", "incomplete", "pass");
-
-    /** The lab's last line starts with one of these labels in every language. */
-    private static final Set<String> RESULT_LABELS = Set.of("PASS", "FAIL", "INCOMPLETE", "INTERRUPTED");
+    /** In every language, the lab's last line starts with the name of a result or with this label. */
+    private static final String INTERRUPTED_LABEL = "INTERRUPTED";
 
     /** The replica check has no topic or group, so remarks use this name as its subject. */
     private static final String REPLICAS_SUBJECT = "replicas";
@@ -44,13 +46,8 @@ final class VerdictConsistencyCheck {
         return check.remarks;
     }
 
-    /** Returns the worst verdict of any check in the event stream, or an empty string if no check has a verdict. */
-    static String worstCheckVerdict(EventSummary events) {
-        return events.allChecks().stream()
-                .map(check -> check.text("verdict", ""))
-                .filter(VERDICTS_WORST_FIRST::contains)
-                .min(Comparator.comparing(VERDICTS_WORST_FIRST::indexOf))
-                .orElse("");
+    private static boolean says(Event stored, Result result) {
+        return ResultReader.verdictOf(stored).equals(Optional.of(result));
     }
 
     private void checkIdentity() {
@@ -66,50 +63,57 @@ final class VerdictConsistencyCheck {
     private void checkResultLabel() {
         String label = verdictJson.text("text", "").split("[ :]", 2)[0];
         String verdict = verdictJson.text("verdict", "");
-        boolean isConsistent = label.equals("PASS") == verdict.equals("pass");
-        if (RESULT_LABELS.contains(label) && !isConsistent) {
+        boolean isConsistent = label.equals(Result.PASS.name()) == says(verdictJson, Result.PASS);
+        boolean isKnownLabel = label.equals(INTERRUPTED_LABEL)
+                || Stream.of(Result.values()).anyMatch(result -> result.name().equals(label));
+        if (isKnownLabel && !isConsistent) {
             addDisagreement("sentence", verdict, label);
         }
     }
 
     private void checkOverallVerdict() {
         String reported = verdictJson.text("verdict", "");
-        String checked = worstCheckVerdict(events);
-        if (checked.isEmpty()) {
-            if (!reported.equals("incomplete")) {
+        Result checked = events.worstCheck().orElse(null);
+        if (checked == null) {
+            if (!says(verdictJson, Result.INCOMPLETE)) {
                 addDisagreement("unchecked", reported);
             }
             return;
         }
 
-        boolean isBetterThanChecks = VERDICTS_WORST_FIRST.indexOf(reported) > VERDICTS_WORST_FIRST.indexOf(checked);
-        if (isBetterThanChecks || (reported.equals("fail") && !canExplainFailure(checked))) {
-            addDisagreement("verdict", reported, checked);
+        boolean isBetterThanChecks = Result.find(reported)
+                .filter(result -> result.compareTo(checked) < 0)
+                .isPresent();
+        if (isBetterThanChecks || (says(verdictJson, Result.FAIL) && !canExplainFailure(checked))) {
+            addDisagreement("verdict", reported, checked.word());
         }
     }
 
     /**
-     * A run can fail without a failed check, because of a wrong answer or the student's program. Only a run with the
+     * A run can fail without a failed check, because of a wrong answer, an unmet expectation or the student's program.
+     * Only a run with the
      * built-in consumer group has a {@code processing} field, so any other run may have used the student's consumers.
      */
-    private boolean canExplainFailure(String worstCheckVerdict) {
+    private boolean canExplainFailure(Result worstCheck) {
         boolean hasWrongAnswer = verdictJson.objects("answers").stream().anyMatch(answer -> answer.denies("right"));
         boolean mayHaveUserProgram = verdictJson.has("program") || !verdictJson.has("processing");
-        return worstCheckVerdict.equals("fail") || hasWrongAnswer || mayHaveUserProgram;
+        boolean hasUnmetExpectation =
+                verdictJson.objects("expectations").stream().anyMatch(result -> result.denies("met"));
+        return worstCheck == Result.FAIL || hasWrongAnswer || hasUnmetExpectation || mayHaveUserProgram;
     }
 
     private void checkCounts() {
         for (Event topic : verdictJson.objects("topics")) {
-            compareWithChecks(topic, "topic", "verdict");
+            compareWithChecks(topic, "topic", Check.DELIVERY);
         }
-        verdictJson.object("load").ifPresent(load -> compareWithChecks(load, "topic", "load-verdict"));
-        verdictJson.object("processing").ifPresent(group -> compareWithChecks(group, "group", "processing-verdict"));
+        verdictJson.object("load").ifPresent(load -> compareWithChecks(load, "topic", Check.LOAD));
+        verdictJson.object("processing").ifPresent(group -> compareWithChecks(group, "group", Check.PROCESSING));
 
         if (verdictJson.has("replicas")) {
             long replicas = verdictJson.whole("replicas");
             long identicalReplicas = verdictJson.whole("sameReplicas", -1);
             Event section = new Event(Map.of("replicas", replicas, "same", identicalReplicas));
-            compareWithChecks(section, NO_SUBJECT_FIELD, "replicas-verdict");
+            compareWithChecks(section, NO_SUBJECT_FIELD, Check.REPLICAS);
         }
     }
 
@@ -117,7 +121,7 @@ final class VerdictConsistencyCheck {
      * Compares a section of verdict.json with the checks for the same topic or group. One matching check is enough,
      * because the student may have repeated the check later.
      */
-    private void compareWithChecks(Event section, String subjectField, String checkType) {
+    private void compareWithChecks(Event section, String subjectField, Check checkType) {
         String subject = section.text(subjectField, REPLICAS_SUBJECT);
         List<List<String>> differencesByCheck = events.checks(checkType).stream()
                 .filter(check -> check.text(subjectField, REPLICAS_SUBJECT).equals(subject))
@@ -153,12 +157,12 @@ final class VerdictConsistencyCheck {
     /** Reports impossible results, such as a pass with lost records or partition counts that exceed their total. */
     private void checkPlausibility(Event check) {
         String subject = check.text("topic", check.text("group", check.type()));
-        boolean passed = check.text("verdict", "").equals("pass");
+        boolean passed = says(check, Result.PASS);
         if (passed && check.whole("lost", 0) > 0) {
             addDisagreement("lost", subject, check.whole("lost"));
         }
 
-        String readField = check.type().equals("load-verdict") ? "found" : "read";
+        String readField = check.type().equals(ResultWriter.eventType(Check.LOAD)) ? "found" : "read";
         boolean isBuiltInProducer = check.has("acknowledged") && check.has(readField) && !check.has("clients");
         if (isBuiltInProducer && passed && check.whole(readField) < check.whole("acknowledged")) {
             addDisagreement("read", subject, check.whole(readField), check.whole("acknowledged"));

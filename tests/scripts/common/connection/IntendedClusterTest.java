@@ -23,6 +23,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.steps.killnode.RuntimeKind;
 import support.PlantedBrokers;
@@ -111,7 +112,7 @@ class IntendedClusterTest {
         var cluster = new FoundCluster(
                 settings, Connection.of("lab", TestCluster.quiet(), event -> {}, options), LabRun.messages("en"));
 
-        Cli.Common step = cluster.connection("check-replicas", TestCluster.quiet(), event -> {});
+        Session step = cluster.connection("check-replicas", TestCluster.quiet(), event -> {});
         assertEquals("localhost:1", step.clients().addresses());
         assertEquals(Duration.ofSeconds(stepSeconds), step.clients().timeout());
         assertEquals(Duration.ofSeconds(patienceSeconds), cluster.patience());

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramEnvironment;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.AppWaits;
@@ -31,7 +32,7 @@ final class AppServices {
     final AppRegistry registry;
     final List<Companion> companions = new CopyOnWriteArrayList<>();
     final AppSetup setup;
-    final Cli.Common connection;
+    final Session connection;
     final AppDirectories directories;
 
     private final Path setupLog;
@@ -40,7 +41,7 @@ final class AppServices {
     /** A server that the setup command starts in the background runs until the end of the session. */
     private volatile Optional<ProcessTree> setupProcesses = Optional.empty();
 
-    AppServices(AppSetup setup, Cli.Common connection, AppDirectories directories) throws IOException {
+    AppServices(AppSetup setup, Session connection, AppDirectories directories) throws IOException {
         this.setup = setup;
         this.connection = connection;
         this.directories = directories;
@@ -98,11 +99,10 @@ final class AppServices {
 
     /** Prepares one of the user's shell commands, which gets the servers' own addresses instead of the proxies'. */
     ProcessBuilder toShell(String line, int instance, Path state) {
-        Map<String, String> values =
-                setup.placeholders(connection.options.bootstrapServer, instance, state, realPlaceholders());
+        Map<String, String> values = setup.placeholders(connection.addresses(), instance, state, realPlaceholders());
         ProcessBuilder builder =
                 ProgramEnvironment.withoutClientFile(OperatingSystem.inShell(Placeholders.inShellLine(line, values)));
-        builder.environment().put("KAFKA_BOOTSTRAP", connection.options.bootstrapServer);
+        builder.environment().put("KAFKA_BOOTSTRAP", connection.addresses());
         return builder;
     }
 

@@ -12,6 +12,7 @@ import org.apache.kafka.common.KafkaFuture;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.crashtest.app.InputProgress;
@@ -40,7 +41,7 @@ public final class AppSession {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     final AppSetup setup;
-    final Cli.Common connection;
+    final Session connection;
     final RunState state;
     final AppTraffic traffic = new AppTraffic();
     final LiveInstances instances = new LiveInstances(this::createInstance, this::supervise);
@@ -76,7 +77,7 @@ public final class AppSession {
      *
      * @param connection reaches the cluster, and receives the events
      */
-    public AppSession(AppSetup setup, Cli.Common connection, AppDirectories directories, HistoryFile history)
+    public AppSession(AppSetup setup, Session connection, AppDirectories directories, HistoryFile history)
             throws Exception {
         this.setup = setup;
         this.connection = connection;
@@ -94,7 +95,7 @@ public final class AppSession {
                 new OutputRecorder.Rules(
                         services.registry.codec, setup.header(), setup.ignoredFields(), setup.secrets()),
                 history);
-        guard = new ConnectionGuard(setup, connection.options.bootstrapServer);
+        guard = new ConnectionGuard(setup, connection.addresses());
         offsets = new AppOffsets(admin, traffic, setup.plan().topicNames());
 
         InputTable inputs = new InputTable();
@@ -129,7 +130,7 @@ public final class AppSession {
                 environment,
                 services,
                 guard::isSinkASecondCluster,
-                new TimeoutShortcut(admin, connection.client(), traffic),
+                new TimeoutShortcut(admin, connection.clients(), traffic),
                 this::report);
     }
 
@@ -221,7 +222,7 @@ public final class AppSession {
         KafkaGate gate = new KafkaGate(state.calls, wireFaults);
         InstanceTraffic observer = new InstanceTraffic(
                 number, new TrafficContext(setup, traffic, topicRequests, wireFaults, offsets, output, history, gate));
-        Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());
+        Upstream upstream = new Upstream(Endpoint.parse(connection.addresses()), connection.client());
         WitnessProxy proxy =
                 new WitnessProxy(setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults);
         return new AppInstance(number, context, observer, proxy);

@@ -23,6 +23,7 @@ import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.util.Await;
@@ -65,12 +66,12 @@ final class Companion implements TrafficObserver {
     private volatile boolean hasJoined;
     private volatile boolean hasFetched;
 
-    Companion(int number, Launcher launcher, Cli.Common connection, Path run) {
+    Companion(int number, Launcher launcher, Session connection, Path run) {
         this.number = number;
         this.launcher = launcher;
         log = run.resolve("companion-" + number + ".log");
 
-        Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());
+        Upstream upstream = new Upstream(Endpoint.parse(connection.addresses()), connection.client());
         proxy = new WitnessProxy(launcher.access(), 0, upstream, this, new WireFaults(connection));
     }
 

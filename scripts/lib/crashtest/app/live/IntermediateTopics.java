@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 
 /** Checks the topics that the application both writes and reads, such as repartition topics and retry topics. */
 final class IntermediateTopics {
@@ -15,12 +15,12 @@ final class IntermediateTopics {
 
     private final AppTraffic traffic;
     private final AppOffsets offsets;
-    private final Cli.Common connection;
+    private final Session connection;
 
     /** Is null until it is needed. */
     private Consumer<byte[], byte[]> consumer;
 
-    IntermediateTopics(AppTraffic traffic, AppOffsets offsets, Cli.Common connection) {
+    IntermediateTopics(AppTraffic traffic, AppOffsets offsets, Session connection) {
         this.traffic = traffic;
         this.offsets = offsets;
         this.connection = connection;

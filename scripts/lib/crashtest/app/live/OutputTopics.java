@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Session;
 import scripts.lib.crashtest.app.IdleTimer;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.HistoryFile;
@@ -30,25 +31,25 @@ final class OutputTopics {
     private static final Duration IDLE_FETCH_WAIT = Duration.ofMillis(500);
     private static final int FULL_POLL = ConsumerConfig.DEFAULT_MAX_POLL_RECORDS;
 
-    private final Cli.Common connection;
+    private final Session connection;
     private final OutputRecorder output;
     private final HistoryFile history;
     private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
     private volatile List<TopicPartition> partitions;
 
-    OutputTopics(Cli.Common connection, List<TopicPartition> partitions, OutputRecorder output, HistoryFile history) {
+    OutputTopics(Session connection, List<TopicPartition> partitions, OutputRecorder output, HistoryFile history) {
         this.connection = connection;
         this.partitions = partitions;
         this.output = output;
         this.history = history;
     }
 
-    static Consumer<byte[], byte[]> newConsumer(Cli.Common connection) {
+    static Consumer<byte[], byte[]> newConsumer(Session connection) {
         return newConsumer(connection, POLL_TIMEOUT);
     }
 
     /** @param fetchWait how long an idle fetch lasts, which also delays a seek and the close */
-    private static Consumer<byte[], byte[]> newConsumer(Cli.Common connection, Duration fetchWait) {
+    private static Consumer<byte[], byte[]> newConsumer(Session connection, Duration fetchWait) {
         Properties properties = connection.client(
                 "client.id",
                 "crash-test-output",

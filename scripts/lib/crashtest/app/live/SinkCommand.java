@@ -54,7 +54,7 @@ final class SinkCommand {
         this.guard = guard;
         this.output = output;
         setup = services.setup;
-        timeout = services.connection.options.timeout;
+        timeout = services.connection.timeout();
         line = setup.outputCommand().orElseThrow();
     }
 

@@ -1,18 +1,18 @@
 package scripts.lib.crashtest.app.live;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
-import scripts.lib.checks.log.NodeConnection;
+import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.util.Await;
 import scripts.lib.steps.killnode.Selector;
 
@@ -20,7 +20,7 @@ import scripts.lib.steps.killnode.Selector;
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
  * seconds or more, so a request that fails here only makes the run slower.
  */
-record TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traffic) {
+record TimeoutShortcut(Admin admin, Clients clients, AppTraffic traffic) {
     private static final int TIMEOUT_MS = 10_000;
     private static final int RETRY_INTERVAL_MS = 250;
     private static final Set<Errors> SESSION_IS_GONE =
@@ -40,12 +40,12 @@ record TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traf
     private boolean tryEndSession(AppMember member) throws InterruptedException {
         try {
             Node coordinator = Selector.coordinator(admin, member.group());
-            try (NodeConnection connection =
-                    new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
-                return SESSION_IS_GONE.containsAll(
-                        connection.ask(member.leaveRequest()).errorCounts().keySet());
+            try (NodeClient client = new NodeClient(clients, coordinator)) {
+                return SESSION_IS_GONE.containsAll(client.send(member.leaveRequest(), TIMEOUT_MS)
+                        .errorCounts()
+                        .keySet());
             }
-        } catch (ExecutionException | IOException e) {
+        } catch (ExecutionException | NodeClient.Failure | UnsupportedVersionException e) {
             return false;
         }
     }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.analysis.report.Severity;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Guarantee;
@@ -284,7 +285,8 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
     }
 
     private Html toHtml(Cell cell) {
-        String style = cell.fate.hasResult() ? "pass" : "note";
-        return Html.of("td", describe(cell)).with("class", cell.fate.fails(guarantee) ? "fail" : style);
+        String style = cell.fate.hasResult() ? Severity.PASS.toString() : "note";
+        return Html.of("td", describe(cell))
+                .with("class", cell.fate.fails(guarantee) ? Severity.FAIL.toString() : style);
     }
 }

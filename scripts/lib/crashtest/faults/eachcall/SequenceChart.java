@@ -2,6 +2,7 @@ package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.List;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.analysis.report.Severity;
 import scripts.lib.crashtest.report.Svg;
 
 /** Draws the calls for one record as a sequence diagram, with the result of a crash before each call. */
@@ -52,7 +53,7 @@ final class SequenceChart {
     }
 
     private void drawPoint(Point point, int top) {
-        String style = point.isFailing() ? "fail" : "pass";
+        String style = (point.isFailing() ? Severity.FAIL : Severity.PASS).toString();
         int crashY = top + PADDING;
         svg.add(Html.of("circle")
                         .with("class", style)

@@ -56,7 +56,7 @@ class OutagesClusterTest {
         TestCluster.run(CreateTopic::run, "phases", "--if-not-exists").exits(0);
         List<String> lab = List.of("-b", Cli.Common.LAB_NODES);
         Cli.Common common = Connection.of("watch-leaders", TestCluster.quiet(), events::add, lab);
-        watch = new LeaderWatch(common, Set.of("phases"), false);
+        watch = new LeaderWatch(common, common, Set.of("phases"), false);
         watching = background.submit(watch::watch);
         TestCluster.await(
                 "controller and partitions are seen",

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import support.PlantedRun;
 
 /** Uses synthetic verdicts to check that the headline doesn't claim more than the checks established. */
@@ -43,6 +45,24 @@ class CheckResultsTest {
                 Severity.PASS,
                 "Nothing was lost. A client deleted 30 of 100 acknowledged records.",
                 "70 of 100 records found in a (a client deleted 30)");
+    }
+
+    @Test
+    void failsForAnAnomalyThatOnlyALaterReleaseKnows() {
+        run.event(0, "lab", "transaction-verdict", "verdict", "fail", "transactions", 5, "newAnomaly", 1);
+
+        assertEquals(Severity.FAIL, summarize(run.toLiveRun()).headline().severity());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fail, 1, FAIL", "incomplete, 0, INCOMPLETE"})
+    void doesNotDropAProblemAfterHundredsOfPassedTopics(String verdict, int lost, Severity expected) {
+        for (int i = 0; i < 600; i++) {
+            addDeliveryVerdict("pass", "topic-" + i, 100, 0);
+        }
+        addDeliveryVerdict(verdict, "last", 100, lost);
+
+        assertEquals(expected, summarize(run.toLiveRun()).headline().severity());
     }
 
     @Test

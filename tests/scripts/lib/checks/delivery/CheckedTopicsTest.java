@@ -16,6 +16,8 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.JUnitReport.TestCase;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
@@ -23,6 +25,7 @@ import scripts.lib.core.cli.Cli;
 /** Tests which topics and groups get a verdict. No topic is readable here, so no test opens a connection. */
 class CheckedTopicsTest extends LedgerFixture {
     private final OfflineCommand command = new OfflineCommand();
+    private final CheckContext context = ResultWriter.recordingIn(command);
 
     private static final class OfflineCommand extends Cli.Common {
         final List<String> eventTypes = new ArrayList<>();
@@ -91,16 +94,16 @@ class CheckedTopicsTest extends LedgerFixture {
     void continuesWithTheNextTopicIfOneIsMissing() throws Exception {
         List<String> expected = List.of("t [the topic is missing]", "u [the topic is missing]");
 
-        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only())));
-        assertEquals(expected, summaries(DeliveryCheck.checkLoad(command, loadLedgers(), only(), PowerLoss.HARMLESS)));
+        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(context, producerLedgers(), null, only())));
+        assertEquals(expected, summaries(DeliveryCheck.checkLoad(context, loadLedgers(), only(), PowerLoss.HARMLESS)));
         assertEquals(List.of("verdict", "verdict", "load-verdict", "load-verdict"), command.eventTypes);
     }
 
     @Test
     void abortsIfTheOnlyTopicIsMissing() {
-        assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only("u")));
+        assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(context, producerLedgers(), null, only("u")));
         assertThrows(
-                Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS));
+                Cli.Exit.class, () -> DeliveryCheck.checkLoad(context, loadLedgers(), only("u"), PowerLoss.HARMLESS));
     }
 
     @Test
@@ -108,10 +111,10 @@ class CheckedTopicsTest extends LedgerFixture {
         command.pressesCtrlC = true;
         List<String> expected = List.of("t [interrupted]");
 
-        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only())));
-        assertEquals(expected, summaries(DeliveryCheck.checkLoad(command, loadLedgers(), only(), PowerLoss.HARMLESS)));
-        assertEquals(expected, summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only())));
-        assertEquals(List.of("gap [interrupted]"), summaries(DeliveryCheck.checkGroups(command, witnessLedgers())));
+        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(context, producerLedgers(), null, only())));
+        assertEquals(expected, summaries(DeliveryCheck.checkLoad(context, loadLedgers(), only(), PowerLoss.HARMLESS)));
+        assertEquals(expected, summaries(DeliveryCheck.checkClients(context, witnessLedgers(), null, only())));
+        assertEquals(List.of("gap [interrupted]"), summaries(DeliveryCheck.checkGroups(context, witnessLedgers())));
     }
 
     @Test
@@ -119,17 +122,17 @@ class CheckedTopicsTest extends LedgerFixture {
         command.pressesCtrlC = true;
         List<String> expected = List.of("u [interrupted]");
 
-        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(command, producerLedgers(), null, only("u"))));
+        assertEquals(expected, summaries(DeliveryCheck.checkEachTopic(context, producerLedgers(), null, only("u"))));
         assertEquals(
-                expected, summaries(DeliveryCheck.checkLoad(command, loadLedgers(), only("u"), PowerLoss.HARMLESS)));
-        assertEquals(expected, summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only("u"))));
+                expected, summaries(DeliveryCheck.checkLoad(context, loadLedgers(), only("u"), PowerLoss.HARMLESS)));
+        assertEquals(expected, summaries(DeliveryCheck.checkClients(context, witnessLedgers(), null, only("u"))));
         assertEquals(
-                List.of("in []"), summaries(DeliveryCheck.checkClients(command, witnessLedgers(), null, only("in"))));
+                List.of("in []"), summaries(DeliveryCheck.checkClients(context, witnessLedgers(), null, only("in"))));
     }
 
     @Test
     void checksTheGroupsAfterTheProducers() throws Exception {
-        List<Verdict<?>> verdicts = DeliveryCheck.checkClients(command, witnessLedgers(), null, only());
+        List<Verdict<?>> verdicts = DeliveryCheck.checkClients(context, witnessLedgers(), null, only());
 
         assertEquals(
                 List.of("t [the topic is missing]", "u [the topic is missing]", "gap [the topic is missing]", "in []"),
@@ -145,11 +148,11 @@ class CheckedTopicsTest extends LedgerFixture {
                 "The ledgers contain no writes or commits for topic x. Choose one of these topics with --topic: ";
 
         Cli.Exit producers = assertThrows(
-                Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(command, producerLedgers(), null, typo));
+                Cli.Exit.class, () -> DeliveryCheck.checkEachTopic(context, producerLedgers(), null, typo));
         Cli.Exit load = assertThrows(
-                Cli.Exit.class, () -> DeliveryCheck.checkLoad(command, loadLedgers(), typo, PowerLoss.HARMLESS));
+                Cli.Exit.class, () -> DeliveryCheck.checkLoad(context, loadLedgers(), typo, PowerLoss.HARMLESS));
         Cli.Exit clients =
-                assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(command, witnessLedgers(), null, typo));
+                assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(context, witnessLedgers(), null, typo));
 
         assertEquals(opening + "t, u.", producers.getMessage());
         assertEquals(opening + "t, u.", load.getMessage());
@@ -166,7 +169,7 @@ class CheckedTopicsTest extends LedgerFixture {
     void isInconclusiveWithoutWritesAndCommits() throws Exception {
         List<File> idle = List.of(ledger(CONSUMER, CONSUMERS_END));
 
-        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(command, idle, null, only()));
+        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> DeliveryCheck.checkClients(context, idle, null, only()));
 
         assertEquals(Cli.INCOMPLETE, exit.code);
         assertContains("nothing to check", exit.getMessage());
@@ -176,7 +179,7 @@ class CheckedTopicsTest extends LedgerFixture {
     void aMalformedTransactionMakesTheCheckInconclusive() throws Exception {
         File file = ledger(client(1, "t", "all"), "{'transaction':1}", end(1, 0));
 
-        List<Verdict<?>> verdicts = DeliveryCheck.checkClients(command, List.of(file), null, only());
+        List<Verdict<?>> verdicts = DeliveryCheck.checkClients(context, List.of(file), null, only());
 
         assertEquals(List.of("verdict", "transaction-verdict"), command.eventTypes);
         assertEquals("incomplete", verdicts.get(1).verdict());
@@ -197,7 +200,7 @@ class CheckedTopicsTest extends LedgerFixture {
                 end(1, 2),
                 CONSUMERS_END);
 
-        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(command, List.of(file), PowerLoss.HARMLESS)
+        DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(context, List.of(file), PowerLoss.HARMLESS)
                 .get(0);
 
         assertEquals(duplicates, verdict.count(Anomaly.DUPLICATE));
@@ -209,10 +212,10 @@ class CheckedTopicsTest extends LedgerFixture {
     void warnsOnlyIfTheEventsContainUnreadableLines() throws Exception {
         String fault = "{'ts':'2025-01-01T00:00:00Z','type':'fault','node':1,'mode':'kill'}\n";
 
-        DeliveryCheck.checkClients(command, witnessLedgers(), ledger(fault), only());
+        DeliveryCheck.checkClients(context, witnessLedgers(), ledger(fault), only());
         assertEquals("", command.messages.toString());
 
-        DeliveryCheck.checkClients(command, witnessLedgers(), ledger("{'ts':", fault), only());
+        DeliveryCheck.checkClients(context, witnessLedgers(), ledger("{'ts':", fault), only());
         assertContains("The check skipped 1 unreadable line", command.messages.toString());
     }
 
@@ -222,7 +225,7 @@ class CheckedTopicsTest extends LedgerFixture {
                 List.of(
                         "The commits of group g weren't checked for partitions that it didn't read through the proxy.",
                         "The program's input wasn't compared with its output."),
-                UncheckedTraffic.report(command, witnessLedgers()));
+                ResultWriter.emit(UncheckedTraffic.find(witnessLedgers()), Diagnosis.ENGLISH, command));
         assertEquals(List.of("unchecked", "unchecked"), command.eventTypes);
     }
 

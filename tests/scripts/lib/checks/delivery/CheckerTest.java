@@ -278,7 +278,7 @@ class CheckerTest extends CheckerFixture {
         written(true).acknowledged(1, 0, 0, 0);
         log(0, "run/p/1", "run/x\u001b]0;a\u0007\r\nPASS: forged");
         java.io.StringWriter out = new java.io.StringWriter();
-        checker.verdict().print(new java.io.PrintWriter(out, true), TerminalWidth.NO_LIMIT);
+        checker.verdict().longForm(TerminalWidth.NO_LIMIT).forEach(new java.io.PrintWriter(out, true)::println);
         assertTrue(out.toString().contains("run/x\\u001b]0;a\\u0007\\u000d\\u000aPASS: forged"), out.toString());
         assertFalse(
                 out.toString().chars().anyMatch(c -> c < 32 && c != '\n')

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 
 /** Checks hand-written witness ledgers, and verifies that skipped records are found at the right offsets. */
 class CommitCheckerTest {
@@ -67,7 +67,7 @@ class CommitCheckerTest {
 
         ConsumerVerdict verdict = checker.verdict();
 
-        assertEquals(Verdict.Result.PASS, verdict.outcome().result());
+        assertEquals(Result.PASS, verdict.outcome().result());
         assertEquals(Map.of(), anomalies(verdict));
         assertEquals(100, verdict.committed());
         assertEquals(Long.MAX_VALUE, checker.startOf(0), "the log should not be read");
@@ -86,7 +86,7 @@ class CommitCheckerTest {
         };
         ConsumerVerdict verdict = readLog(checkerFor(lines), 0, 100);
 
-        assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+        assertEquals(Result.FAIL, verdict.outcome().result());
         assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 30L), anomalies(verdict));
         assertEquals(40L, verdict.outcome().findings().examples().get(0).get("offset"));
 
@@ -94,7 +94,7 @@ class CommitCheckerTest {
 
         assertEquals(40, compacted.startOf(0));
         assertEquals(70, compacted.endOf(0, 100));
-        assertEquals(Verdict.Result.PASS, compacted.verdict().outcome().result(), "the gap contains no records");
+        assertEquals(Result.PASS, compacted.verdict().outcome().result(), "the gap contains no records");
     }
 
     @Test
@@ -108,7 +108,7 @@ class CommitCheckerTest {
 
         ConsumerVerdict verdict = readLog(checker, 50, 100);
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
         assertEquals(Map.of(ConsumerAnomaly.EXPIRED, 30L), anomalies(verdict));
     }
 
@@ -124,7 +124,7 @@ class CommitCheckerTest {
 
         ConsumerVerdict verdict = readLog(checker, 0, 100);
 
-        assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+        assertEquals(Result.FAIL, verdict.outcome().result());
         assertEquals(Map.of(ConsumerAnomaly.AHEAD, 1L), anomalies(verdict));
         assertTrue(verdict.limits().contains("Commit the offset of the last processed record plus 1."));
     }
@@ -141,7 +141,7 @@ class CommitCheckerTest {
 
         ConsumerVerdict verdict = checker.verdict();
 
-        assertEquals(Verdict.Result.PASS, verdict.outcome().result());
+        assertEquals(Result.PASS, verdict.outcome().result());
         assertEquals(Map.of(ConsumerAnomaly.TWICE, 10L), anomalies(verdict));
     }
 
@@ -185,7 +185,7 @@ class CommitCheckerTest {
         lines[3] = "";
 
         assertEquals(
-                Verdict.Result.INCOMPLETE,
+                Result.INCOMPLETE,
                 readLog(checkerFor(lines), 0, 100).outcome().result(),
                 "the first ledger lacks its end line");
     }
@@ -222,15 +222,14 @@ class CommitCheckerTest {
         checker.begins(null, Map.of(new TopicPartition("t", 1), 0L), Map.of());
         ConsumerVerdict verdict = readLog(checker, 20, 100);
 
-        assertEquals(Verdict.Result.PASS, verdict.outcome().result());
+        assertEquals(Result.PASS, verdict.outcome().result());
         assertEquals(37, verdict.neverRead(), "expected offsets 20 to 49 of partition 0, and 7 offsets of partition 1");
         assertTrue(verdict.limits().contains("starting position leaves 37 offsets of t unread"), verdict.limits());
     }
 
     @ParameterizedTest
     @CsvSource({"40, INCOMPLETE", "60, PASS"})
-    void isIncompleteIfUncertainCommitCoversUndeliveredOffsets(int delivered, Verdict.Result result)
-            throws IOException {
+    void isIncompleteIfUncertainCommitCoversUndeliveredOffsets(int delivered, Result result) throws IOException {
         CommitChecker checker = checkerFor(
                 HEADER.formatted(1),
                 MEMBERSHIP.formatted(1, "g"),
@@ -244,8 +243,7 @@ class CommitCheckerTest {
 
     @ParameterizedTest
     @CsvSource({"20, INCOMPLETE", "0, PASS"})
-    void isIncompleteIfUnknownOffsetMayHideSkippedRecords(int firstDelivered, Verdict.Result result)
-            throws IOException {
+    void isIncompleteIfUnknownOffsetMayHideSkippedRecords(int firstDelivered, Result result) throws IOException {
         CommitChecker checker = checkerFor(
                 HEADER.formatted(1),
                 MEMBERSHIP.formatted(1, "g"),
@@ -258,7 +256,7 @@ class CommitCheckerTest {
 
         assertEquals(result, verdict.outcome().result());
         assertEquals(
-                result == Verdict.Result.INCOMPLETE,
+                result == Result.INCOMPLETE,
                 verdict.sentence().contains("the witness proxy couldn't fetch the group's previous offset (denied)"),
                 verdict.sentence());
     }
@@ -271,8 +269,7 @@ class CommitCheckerTest {
                 DELIVERED.formatted(1, 0, 50),
                 COMMITTED.formatted(0, 100));
 
-        assertEquals(
-                Verdict.Result.INCOMPLETE, readLog(checker, 0, 100).outcome().result());
+        assertEquals(Result.INCOMPLETE, readLog(checker, 0, 100).outcome().result());
     }
 
     /** Earlier releases recorded deliveries without a topic ID. */
@@ -287,7 +284,7 @@ class CommitCheckerTest {
                 committed.formatted("now"),
                 END);
 
-        assertEquals(Verdict.Result.INCOMPLETE, checker.verdict().outcome().result());
+        assertEquals(Result.INCOMPLETE, checker.verdict().outcome().result());
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.checks.stored.ResultWriter;
 
 /** Tests the sentences, tables and JSON fields that report the result of a delivery check. */
 class DeliveryReportTest extends LedgerFixture {
@@ -35,7 +36,7 @@ class DeliveryReportTest extends LedgerFixture {
         assertEquals(List.of(), verdict.notices());
         assertEquals("", verdict.limits());
         for (String field : List.of("lostFrom", "lostTo", "permitted", "clients", "reasons")) {
-            assertFalse(verdict.fields().asMap().containsKey(field), field);
+            assertFalse(ResultWriter.fields(verdict).asMap().containsKey(field), field);
         }
 
         List<List<String>> tables = verdict.tables().stream()
@@ -137,7 +138,7 @@ class DeliveryReportTest extends LedgerFixture {
                 "cause=leader-alone, of=lost, records=1",
                 json(verdict, "reasons").toString());
         assertContains("The producer used acks=1", verdict.reasons().get(0).describeWithoutCount(Diagnosis.ENGLISH));
-        assertFalse(verdict.fields().asMap().containsKey("permitted"));
+        assertFalse(ResultWriter.fields(verdict).asMap().containsKey("permitted"));
     }
 
     @Test

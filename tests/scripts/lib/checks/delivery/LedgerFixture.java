@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
 import scripts.lib.checks.log.LogCheck;
@@ -12,6 +13,7 @@ import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.log.ModelledTopic.Log;
 import scripts.lib.checks.log.ModelledTopic.Row;
 import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.util.Checksum;
 
@@ -63,9 +65,7 @@ abstract class LedgerFixture extends CheckerFixture {
     }
 
     static TopicFilter only(String... topics) {
-        TopicFilter filter = new TopicFilter();
-        filter.topics.addAll(List.of(topics));
-        return filter;
+        return new TopicFilter(new LinkedHashSet<>(List.of(topics)));
     }
 
     /** Lets the check read one partition. A null key is an offset without a record. */
@@ -85,7 +85,7 @@ abstract class LedgerFixture extends CheckerFixture {
 
     /** Returns the values of some JSON fields, with null for a field that is absent. */
     static List<Object> json(Verdict<?> verdict, String... names) {
-        return Stream.of(names).map(verdict.fields().asMap()::get).toList();
+        return Stream.of(names).map(ResultWriter.fields(verdict).asMap()::get).toList();
     }
 
     static void assertContains(String expected, String text) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 
 /** Builds verdicts with given results, for tests of the code that reports them. */
@@ -60,6 +61,23 @@ public final class PlantedVerdicts {
                 Map.of());
     }
 
+    /** Returns a verdict with the given outcome, for the built-in producer or for a client behind the witness proxy. */
+    public static DeliveryVerdict of(
+            Verdict.Outcome<Anomaly> outcome, String topic, long acknowledged, boolean isWitnessed) {
+        ClientSettings client = isWitnessed ? new ClientSettings("librdkafka 2.3", "1", false) : null;
+        Evidence producer = new Evidence(
+                "1", client, outcome.findings().counts(), Evidence.Unacknowledged.NONE, 0, PowerLoss.HARMLESS);
+        long read = acknowledged - outcome.findings().of(Anomaly.LOST);
+
+        return new DeliveryVerdict(
+                outcome,
+                new DeliveryVerdict.Scope(topic, List.of("r/p"), new WitnessedClients(List.of(producer), false)),
+                new ProducerLedger.Counts(acknowledged, 1, 2, 3),
+                new DeliveryVerdict.LogCounts(read, 4, 5, 0, 0, 0),
+                new LongSummaryStatistics(),
+                Map.of());
+    }
+
     /** Returns a verdict for a load test that lost no records. */
     public static LoadVerdict load(String topic) {
         return load(topic, 0, 5);
@@ -84,7 +102,7 @@ public final class PlantedVerdicts {
         Findings<Anomaly> findings = new Findings<>(EnumSet.allOf(Anomaly.class));
         findings.count(Anomaly.LOST, lost);
         return new Verdict.Outcome<>(
-                Verdict.Result.of(lost > 0, true), findings, findings.found(kind -> true), List.of(), false);
+                Result.of(lost > 0, true), findings, findings.found(kind -> true), List.of(), false);
     }
 
     /** Returns a verdict for a group that skipped the given number out of 1,000 records. */
@@ -94,7 +112,7 @@ public final class PlantedVerdicts {
         Set<ConsumerAnomaly> failed = EnumSet.of(ConsumerAnomaly.SKIPPED);
 
         return new ConsumerVerdict(
-                new Verdict.Outcome<>(Verdict.Result.FAIL, findings, failed, List.of(), false),
+                new Verdict.Outcome<>(Result.FAIL, findings, failed, List.of(), false),
                 group,
                 topic,
                 List.of("c"),

@@ -137,7 +137,7 @@ class ProgramWritesTest extends CheckerFixture {
     }
 
     private List<CommittedOffsets> commits(String... lines) throws Exception {
-        return CommittedOffsets.read(List.of(ledger(lines)), new TopicFilter());
+        return CommittedOffsets.read(List.of(ledger(lines)), TopicFilter.ALL);
     }
 
     @Test
@@ -214,7 +214,7 @@ class ProgramWritesTest extends CheckerFixture {
             COMMIT.replace("'in'", "'other-repartition'")
         };
 
-        List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger(lines)), new TopicFilter());
+        List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger(lines)), TopicFilter.ALL);
 
         assertEquals(
                 List.of("in", "other-repartition"),

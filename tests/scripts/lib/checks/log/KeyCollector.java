@@ -8,7 +8,7 @@ import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import scripts.lib.checks.transactions.TransactionAnomaly;
 import scripts.lib.checks.verdict.Findings;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.verdict.Result;
 
 /** A check that only collects the keys that it receives, so its result shows whether the read was complete. */
 class KeyCollector extends LogCheck {

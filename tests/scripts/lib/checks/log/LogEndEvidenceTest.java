@@ -14,7 +14,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.verdict.Result;
 import support.TestCluster;
 
 /** Tests which responses prove that a log ends before an acknowledged offset, which makes that record lost. */
@@ -41,7 +41,7 @@ class LogEndEvidenceTest {
     }
 
     private Map<TopicPartition, Long> logEnds() throws Exception {
-        return ends.ofHealthyPartitions(Set.of(PARTITION), cluster.common.client());
+        return ends.ofHealthyPartitions(Set.of(PARTITION));
     }
 
     @Test

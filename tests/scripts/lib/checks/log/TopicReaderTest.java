@@ -25,7 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
@@ -37,7 +38,7 @@ class TopicReaderTest {
     private final List<String> notices = new ArrayList<>();
 
     private KeyCollector read(KeyCollector check) throws Exception {
-        TopicReader.readTolerantly(cluster.common, check);
+        TopicReader.readTolerantly(ResultWriter.recordingIn(cluster.common), check);
         return check;
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.clients.group.MemberLedger;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
@@ -154,7 +154,7 @@ public class ProcessingCheckTest {
 
         boolean isIntended = promise.equals("intended");
         assertEquals(isIntended ? List.of() : List.of(anomaly), found(verdict), "anomalies found");
-        assertEquals(promise.equals("fails"), verdict.outcome().result() == Verdict.Result.FAIL, verdict.sentence());
+        assertEquals(promise.equals("fails"), verdict.outcome().result() == Result.FAIL, verdict.sentence());
         if (!isIntended) {
             Map<String, Object> first = verdict.outcome().findings().examples().get(0);
             assertEquals(FIRST.get(anomaly), first.get("offset") + " " + first.get("key") + " " + first.get("members"));
@@ -218,7 +218,7 @@ public class ProcessingCheckTest {
     }
 
     static void pass(ProcessingVerdict verdict) {
-        assertEquals(Verdict.Result.PASS, verdict.outcome().result(), verdict.sentence());
+        assertEquals(Result.PASS, verdict.outcome().result(), verdict.sentence());
         assertEquals(List.of(), found(verdict));
     }
 
@@ -412,7 +412,7 @@ public class ProcessingCheckTest {
         group.processed("m\\u001b[31m\\nPASS", 25, 29);
         group.committed("m-1", 30);
         StringWriter out = new StringWriter();
-        group.check().print(new PrintWriter(out, true), TerminalWidth.NO_LIMIT);
+        group.check().longForm(TerminalWidth.NO_LIMIT).forEach(new PrintWriter(out, true)::println);
         assertTrue(out.toString().contains("\\u001b[2J\\u000aPASS: all is well.\\u202e"), out.toString());
         assertTrue(out.toString().contains("m\\u001b[31m\\u000aPASS while m-1 owned it"), out.toString());
         assertEquals("", out.toString().replaceAll("[^\\p{Cc}\\p{Cf}]|\n", ""), out.toString());

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.clients.group.ProcessingMode;
 
 class ProcessingVerdictTest {
@@ -50,7 +51,7 @@ class ProcessingVerdictTest {
         group.processed("m-1", 20, 24);
         group.committed = 20;
 
-        Map<String, Object> fields = group.check().fields().asMap();
+        Map<String, Object> fields = ResultWriter.fields(group.check()).asMap();
 
         assertEquals(20L, fields.get("committed"));
         assertEquals(25L, fields.get("processed"));
@@ -80,8 +81,7 @@ class ProcessingVerdictTest {
 
     @ParameterizedTest
     @CsvSource({"1, PASS", "2, INCOMPLETE"})
-    void aKilledMemberExcusesOneCutLineHoweverOftenTheGroupRestarts(int cutLines, Verdict.Result expected)
-            throws Exception {
+    void aKilledMemberExcusesOneCutLineHoweverOftenTheGroupRestarts(int cutLines, Result expected) throws Exception {
         group.work(0, 29);
         for (int restart = 0; restart < cutLines; restart++) {
             group.line("{'by");
@@ -93,7 +93,7 @@ class ProcessingVerdictTest {
 
     @ParameterizedTest
     @CsvSource({"28999, INCOMPLETE", "29000, FAIL"})
-    void aRecordCountsAsSkippedOnlyIfItExistedBeforeTheMembersStopped(long stopMicros, Verdict.Result expected)
+    void aRecordCountsAsSkippedOnlyIfItExistedBeforeTheMembersStopped(long stopMicros, Result expected)
             throws Exception {
         group.polled("m-1", 0, 28);
         group.work(0, 28);
@@ -110,7 +110,7 @@ class ProcessingVerdictTest {
         group.committed("m-1", 0);
         group.work(0, 29);
 
-        Map<String, Object> fields = group.check().fields().asMap();
+        Map<String, Object> fields = ResultWriter.fields(group.check()).asMap();
 
         assertEquals(1L, fields.get("lostSince"));
         assertEquals(0L, fields.get("backwards"));

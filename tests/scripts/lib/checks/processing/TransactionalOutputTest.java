@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.clients.group.ProcessingMode;
 
 /** Checks a group that transformed one record, with the input and the output as a consumer receives them. */
@@ -61,7 +61,7 @@ class TransactionalOutputTest {
 
     @ParameterizedTest
     @CsvSource({"0:0, g/m-1:1, PASS", "0:1, g/m-1:1, FAIL", "0:0, other/m-1:1, FAIL"})
-    void theHeadersMustNameTheInputAndTheGroup(String input, String by, Verdict.Result expected) {
+    void theHeadersMustNameTheInputAndTheGroup(String input, String by, Result expected) {
         ConsumerRecord<byte[], Long> record = firstRecordOf("out");
         record.headers().add("input", input.getBytes(UTF_8)).add("by", by.getBytes(UTF_8));
         output.record(record);
@@ -71,7 +71,7 @@ class TransactionalOutputTest {
 
     @ParameterizedTest
     @CsvSource({"0, FAIL", "1, INCOMPLETE"})
-    void aMissingOutputFailsTheCheckUnlessItMayHaveExpired(long logStart, Verdict.Result expected) {
+    void aMissingOutputFailsTheCheckUnlessItMayHaveExpired(long logStart, Result expected) {
         output.expired(0, 0, logStart);
 
         assertEquals(expected, checker.verdict().outcome().result());
@@ -81,7 +81,7 @@ class TransactionalOutputTest {
     void interruptingTheReadOfTheOutputInterruptsTheCheck() {
         output.interrupt();
 
-        assertEquals(Verdict.Result.INCOMPLETE, checker.verdict().outcome().result());
+        assertEquals(Result.INCOMPLETE, checker.verdict().outcome().result());
         assertTrue(checker.interrupted);
     }
 }

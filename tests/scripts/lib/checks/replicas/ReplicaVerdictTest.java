@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Mixin;
-import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.options.checks.JUnitOption;
 import support.TestCluster;
 
 /** Tests that the exit code, the last line and the JUnit report all give the same result. */
@@ -65,7 +65,7 @@ class ReplicaVerdictTest {
 
     private static final class Options {
         @Mixin
-        final JUnitReport junit = new JUnitReport();
+        final JUnitOption junit = new JUnitOption();
 
         @Mixin
         final Cli.Common common = new Cli.Common();

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.delivery.TopicFilter;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.options.checks.StoredOptions;
 
 /** Tests that the check for --processed respects what the ledger says about the topic and the group's offsets. */
 class ProcessedEvidenceTest {
@@ -26,7 +27,7 @@ class ProcessedEvidenceTest {
         ReportedRecords reported = new ReportedRecords("--processed", Pattern.compile("done (\\d+)"));
         reported.acceptLine("done 1", ReportedRecords.UNKNOWN_TIME, true);
 
-        List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger.toFile()), new TopicFilter());
+        List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger.toFile()), TopicFilter.ALL);
         return ReportedProcessedCheck.check(commits, reported, new StoredOptions().recordId(), null, reader);
     }
 
@@ -50,7 +51,7 @@ class ProcessedEvidenceTest {
 
         ReportedVerdict verdict = check(lines, check -> {}).get(0);
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
         assertTrue(
                 verdict.sentence().contains("couldn't fetch the group's previous offset (denied)"), verdict.sentence());
     }

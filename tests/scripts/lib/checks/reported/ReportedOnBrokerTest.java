@@ -24,8 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.log.PlantedPartition;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Guarantee;
+import scripts.lib.options.checks.ReportedRecordsOptions;
 
 /** Follows the options for reported records from the command line to a verdict about a mock broker. */
 class ReportedOnBrokerTest {
@@ -38,7 +40,7 @@ class ReportedOnBrokerTest {
     @TempDir
     Path directory;
 
-    private final TopicFilter filter = new TopicFilter();
+    private TopicFilter filter = TopicFilter.ALL;
 
     private static ReportedRecordsOptions options(boolean canCaptureOutput, String... arguments) {
         ReportedRecordsOptions options = CommandLine.populateCommand(new ReportedRecordsOptions(), arguments);
@@ -81,7 +83,7 @@ class ReportedOnBrokerTest {
 
     @Test
     void searchesTheSelectedTopicIfTheProxySawNoWrite() throws Exception {
-        filter.explicitTopics().add("orders");
+        filter = new TopicFilter(Set.of("orders"));
 
         assertEquals(List.of("pass"), run(STORED, "new", Set.of(), ""));
     }
@@ -104,7 +106,7 @@ class ReportedOnBrokerTest {
     void aClaimOfExactlyOnceCannotPassWithoutReports() {
         assertEquals(
                 "incomplete",
-                ReportedProcessedCheck.reportNoEvidenceOfDuplicates(cluster.common)
+                ReportedProcessedCheck.reportNoEvidenceOfDuplicates(ResultWriter.recordingIn(cluster.common))
                         .verdict());
     }
 
@@ -131,7 +133,7 @@ class ReportedOnBrokerTest {
         List<String> ids = new ArrayList<>();
 
         ReportedVerdict verdict = ReportedStoredCheck.run(
-                cluster.common,
+                ResultWriter.recordingIn(cluster.common),
                 BinaryTopic.reports(List.of("a", "b")),
                 RecordId.KEY,
                 "orders",
@@ -147,7 +149,7 @@ class ReportedOnBrokerTest {
         cluster.common.options.timeout = Duration.ZERO;
 
         ReportedVerdict verdict = ReportedStoredCheck.run(
-                cluster.common,
+                ResultWriter.recordingIn(cluster.common),
                 BinaryTopic.reports(List.of("a")),
                 RecordId.KEY,
                 Set.of("orders"),

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TopicReader;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.util.OffsetRanges;
 
 /** Compares the records that a program reports as processed with the offsets that its group committed. */

@@ -26,7 +26,7 @@ import scripts.lib.checks.log.ModelledTopic.Log;
 import scripts.lib.checks.log.ModelledTopic.Row;
 import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.log.TopicSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 
 /** Compares the records that a program reports as stored with in-memory topics. */
@@ -144,7 +144,7 @@ class ReportedStoredCheckTest {
                 withoutPattern.sentence().endsWith(", so try --id-in-value '" + pattern + "'"),
                 withoutPattern.sentence());
         assertEquals(
-                Verdict.Result.PASS,
+                Result.PASS,
                 check("order 5 stored\n", pattern, topics).outcome().result());
     }
 
@@ -154,15 +154,14 @@ class ReportedStoredCheckTest {
         String output = "order a stored\norder b stored\n";
         ReportedVerdict withoutPattern = check(output, null, topics);
 
-        assertEquals(Verdict.Result.INCOMPLETE, withoutPattern.outcome().result());
+        assertEquals(Result.INCOMPLETE, withoutPattern.outcome().result());
 
         String pattern = "\"id\":\"([^\"]+)";
 
         assertTrue(
                 withoutPattern.sentence().endsWith(", so try --id-in-value '" + pattern + "'"),
                 withoutPattern.sentence());
-        assertEquals(
-                Verdict.Result.PASS, check(output, pattern, topics).outcome().result());
+        assertEquals(Result.PASS, check(output, pattern, topics).outcome().result());
     }
 
     @Test
@@ -179,7 +178,7 @@ class ReportedStoredCheckTest {
     void countsDuplicatesWithoutFailing() throws Exception {
         ReportedVerdict verdict = check("order a stored\n", null, Map.of("orders", log(0, "a=1", "a=1", "a=1")));
 
-        assertEquals(Verdict.Result.PASS, verdict.outcome().result());
+        assertEquals(Result.PASS, verdict.outcome().result());
         assertEquals(2, verdict.count(ReportedAnomaly.MORE_OFTEN));
     }
 
@@ -190,7 +189,7 @@ class ReportedStoredCheckTest {
         ReportedVerdict verdict = check("order a stored\norder b stored\n", null, topics, "delete", starts);
 
         assertEquals(1, verdict.count(ReportedAnomaly.NOT_STORED), verdict.sentence());
-        assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+        assertEquals(Result.FAIL, verdict.outcome().result());
     }
 
     @Test
@@ -199,7 +198,7 @@ class ReportedStoredCheckTest {
         Map<String, Log> topics = Map.of("orders", log(0, "a=old", "a=1"));
         ReportedVerdict verdict = check("order a stored\n".repeat(2), null, topics, "delete", starts);
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
         assertEquals(1, verdict.count(ReportedAnomaly.FEWER_STORED));
     }
 
@@ -210,9 +209,9 @@ class ReportedStoredCheckTest {
         ReportedVerdict equalCounts = check("order a stored\n".repeat(2), null, topics, "delete", starts);
         ReportedVerdict missing = check("order a stored\norder b stored\n", null, topics, "delete", starts);
 
-        assertEquals(Verdict.Result.INCOMPLETE, equalCounts.outcome().result());
+        assertEquals(Result.INCOMPLETE, equalCounts.outcome().result());
         assertTrue(equalCounts.sentence().contains("unavailable when the program started"), equalCounts.sentence());
-        assertEquals(Verdict.Result.FAIL, missing.outcome().result());
+        assertEquals(Result.FAIL, missing.outcome().result());
     }
 
     /** The topic reader refuses a topic with another ID, whose first records the start offsets would skip. */
@@ -235,11 +234,11 @@ class ReportedStoredCheckTest {
         String output = "order a stored\norder b stored\n";
         ReportedVerdict compacted = check(output, null, Map.of("orders", log(0, "b=1")), "compact", Map.of());
 
-        assertEquals(Verdict.Result.INCOMPLETE, compacted.outcome().result(), compacted.sentence());
+        assertEquals(Result.INCOMPLETE, compacted.outcome().result(), compacted.sentence());
 
         ReportedVerdict expired = check(output, null, Map.of("orders", log(1, "a=1", "b=1")));
 
-        assertEquals(Verdict.Result.INCOMPLETE, expired.outcome().result(), expired.sentence());
+        assertEquals(Result.INCOMPLETE, expired.outcome().result(), expired.sentence());
         assertTrue(expired.sentence().contains("begins at offset 1"), expired.sentence());
     }
 
@@ -247,7 +246,7 @@ class ReportedStoredCheckTest {
     void isIncompleteIfPatternMatchesNoLine() throws Exception {
         ReportedVerdict verdict = check("Order a is stored\n", null, Map.of("orders", log(0, "a=1")));
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
         assertTrue(
                 verdict.sentence()
                         .contains("matches nothing in the program's output (1 line, ending with 'Order a is stored')"),
@@ -265,7 +264,7 @@ class ReportedStoredCheckTest {
     void isIncompleteIfRepeatedIdHasFewerRecordsThanLines() throws Exception {
         ReportedVerdict verdict = check("order a stored\n".repeat(3), null, Map.of("orders", log(0, "a=1", "a=2")));
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
         assertEquals(1, verdict.count(ReportedAnomaly.FEWER_STORED));
         assertTrue(
                 verdict.sentence().contains("the ID a appears in 3 lines of the program's output but in 2 records"),
@@ -278,8 +277,8 @@ class ReportedStoredCheckTest {
         ReportedVerdict equal = check(output, null, Map.of("orders", log(0, "a=1", "a=2")));
         ReportedVerdict withOlder = check(output, null, Map.of("orders", log(0, "a=old", "a=old", "a=1")));
 
-        assertEquals(Verdict.Result.PASS, equal.outcome().result());
-        assertEquals(Verdict.Result.INCOMPLETE, withOlder.outcome().result());
+        assertEquals(Result.PASS, equal.outcome().result());
+        assertEquals(Result.INCOMPLETE, withOlder.outcome().result());
     }
 
     @Test
@@ -287,7 +286,7 @@ class ReportedStoredCheckTest {
         String output = "order a stored\norder b stored\n".repeat(2);
         ReportedVerdict verdict = check(output, null, Map.of("orders", log(0, "a=1")));
 
-        assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+        assertEquals(Result.FAIL, verdict.outcome().result());
         assertEquals(1, verdict.count(ReportedAnomaly.NOT_STORED));
         assertTrue(verdict.sentence().startsWith("the program reported 2 distinct IDs as stored"), verdict.sentence());
     }
@@ -298,7 +297,7 @@ class ReportedStoredCheckTest {
         ReportedVerdict linePerCopy = check("order a stored\n".repeat(4), null, topics);
         ReportedVerdict lostInBoth = check("order a stored\n".repeat(3), null, topics);
 
-        assertEquals(Verdict.Result.PASS, linePerCopy.outcome().result());
+        assertEquals(Result.PASS, linePerCopy.outcome().result());
         assertEquals(1, lostInBoth.count(ReportedAnomaly.FEWER_STORED));
     }
 
@@ -307,7 +306,7 @@ class ReportedStoredCheckTest {
         String output = "order a stored\norder b stored\n";
         ReportedVerdict verdict = check(output, null, Map.of("orders", log(0, "b=1")), null, Map.of());
 
-        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result());
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.checks.verdict.Result;
 
 /** Rotates a log between polls. Each line must be read exactly once, or the log must count as partly read. */
 class RotatingLogTest {

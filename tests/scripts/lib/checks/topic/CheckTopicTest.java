@@ -217,7 +217,7 @@ class CheckTopicTest {
         String bad = "r/p\u001b[2J\r\nFORGED: 3 records/1";
         log(0, bad, bad);
         java.io.StringWriter out = new java.io.StringWriter();
-        contents.verdict().print(new java.io.PrintWriter(out, true), TerminalWidth.NO_LIMIT);
+        contents.verdict().longForm(TerminalWidth.NO_LIMIT).forEach(new java.io.PrintWriter(out, true)::println);
         assertTrue(out.toString().contains("\\u001b[2J\\u000d\\u000aFORGED: 3 records/1"), out.toString());
         assertFalse(
                 out.toString().contains("\u001b") || out.toString().lines().anyMatch(l -> l.startsWith("FORGED")),

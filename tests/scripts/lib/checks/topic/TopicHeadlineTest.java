@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.checks.verdict.Verdict;
 
@@ -17,7 +18,7 @@ class TopicHeadlineTest {
     void passMentionsTheRecordsThatCouldNotBeChecked() {
         Findings<TopicVerdict.Finding> findings = new Findings<>(EnumSet.allOf(TopicVerdict.Finding.class));
         TopicVerdict verdict = new TopicVerdict(
-                new Verdict.Outcome<>(Verdict.Result.PASS, findings, Set.of(), List.of(), false),
+                new Verdict.Outcome<>(Result.PASS, findings, Set.of(), List.of(), false),
                 "orders",
                 new TopicVerdict.Counts(1200, 1199, 0, 5, 0),
                 false);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.log.PlantedPartition;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.util.Checksum;
 
 /** Compares the transactions in a ledger with a log whose committed, aborted and open records are known. */
@@ -63,7 +64,7 @@ class TransactionOutcomesTest {
     private Optional<TransactionVerdict> run(Predicate<String> isSelected, String... lines) throws Exception {
         Path ledger = Files.writeString(
                 directory.resolve("ledger"), String.join("\n", lines).replace('\'', '"'));
-        return TransactionCheck.run(cluster.common, List.of(ledger.toFile()), isSelected);
+        return TransactionCheck.run(ResultWriter.recordingIn(cluster.common), List.of(ledger.toFile()), isSelected);
     }
 
     /** Returns the result, followed by the kind and the offset of each anomaly. */

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
 
 /** Tests the JUnit XML that CI servers read, using stub verdicts. */
 class JUnitReportTest {
@@ -61,8 +60,8 @@ class JUnitReportTest {
         }
 
         @Override
-        public EventFields fields() {
-            return new EventFields().with("topic", "orders");
+        public CheckResult checkResult() {
+            return outcome().toResult(Check.DELIVERY, CheckResult.Subject.ofTopic("orders", List.of()), Map.of());
         }
 
         @Override

@@ -87,7 +87,7 @@ class OverallVerdictTest {
         StringWriter text = new StringWriter();
         Verdict<?> verdict = PlantedVerdicts.load("t", 2, 1000);
 
-        verdict.print(new PrintWriter(text, true), TerminalWidth.NO_LIMIT);
+        verdict.longForm(TerminalWidth.NO_LIMIT).forEach(new PrintWriter(text, true)::println);
         overall.add(verdict);
         overall.print(new PrintWriter(text, true));
 

@@ -14,7 +14,7 @@ class VerdictRuleTest {
         "false, false, 0, PASS, 0"
     })
     void anAnomalyOutweighsADoubtWhichOutweighsAProgram(
-            boolean hasAnomaly, boolean hasDoubt, int programCode, Verdict.Result result, int exitCode) {
+            boolean hasAnomaly, boolean hasDoubt, int programCode, Result result, int exitCode) {
         VerdictRule rule = new VerdictRule()
                 .otherwiseExitWith(programCode)
                 .doubtIf(hasDoubt)

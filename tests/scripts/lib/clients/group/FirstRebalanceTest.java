@@ -24,7 +24,7 @@ class FirstRebalanceTest {
         TestCluster.healthy();
         TestCluster.createTopic(TOPIC);
 
-        GroupOptions options = new GroupOptions();
+        GroupSettings options = new GroupSettings();
         options.topic = TOPIC;
         options.group = TOPIC + "-" + usesProcesses;
         options.members = 1;
@@ -32,10 +32,9 @@ class FirstRebalanceTest {
         options.commandProperties =
                 List.of("heartbeat.interval.ms=900000", "session.timeout.ms=1000000", "max.poll.interval.ms=1000000");
         List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
-        ProcessingGroup group = new ProcessingGroup(
-                options,
-                Connection.of(
-                        "resilient-consumer", TestCluster.quiet(), events::add, List.of("-b", Cli.Common.LAB_NODES)));
+        Cli.Common session = Connection.of(
+                "resilient-consumer", TestCluster.quiet(), events::add, List.of("-b", Cli.Common.LAB_NODES));
+        ProcessingGroup group = new ProcessingGroup(options, session, session);
         FutureTask<ProcessingGroup.Summary> consumption = new FutureTask<>(group::consume);
         new Thread(consumption).start();
 

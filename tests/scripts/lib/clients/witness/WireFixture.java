@@ -26,7 +26,7 @@ public final class WireFixture implements AutoCloseable {
     public WireFixture() throws Exception {
         List<String> arguments = List.of("-b", "localhost:" + broker.port());
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, arguments);
-        ledger = new WitnessLedger(ledgerFile, common);
+        ledger = new WitnessLedger(ledgerFile, common, common);
 
         Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), common.client());
         proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);

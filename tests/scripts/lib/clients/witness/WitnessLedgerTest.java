@@ -46,7 +46,7 @@ class WitnessLedgerTest {
         List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, List.of());
 
-        try (WitnessLedger ledger = new WitnessLedger(directory.resolve("ledger"), common)) {
+        try (WitnessLedger ledger = new WitnessLedger(directory.resolve("ledger"), common, common)) {
             ledger.recordOutcome(ledger.recordSend(APP, batch(), "x"), Outcome.of(Errors.NONE.code(), 0));
             if (isCommitRequested) {
                 ledger.recordCommitRequest(ledger.transactions.getOrStart("x", 1, (short) 0));

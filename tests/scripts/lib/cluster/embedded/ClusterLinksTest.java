@@ -30,7 +30,7 @@ class ClusterLinksTest {
         cluster.reshape(cluster.shape().with(spec));
 
         Properties properties = new Properties();
-        properties.load(new StringReader(new ClusterOptions().settings(cluster).properties(cluster.node(node))));
+        properties.load(new StringReader(new ClusterSettings().settings(cluster).properties(cluster.node(node))));
         return properties;
     }
 

@@ -56,7 +56,7 @@ class FailedLogsTest {
             Files.writeString(node.log, "the reason");
             ProcessHandle process = node.start(List.of("sh", "-c", "while sleep 1; do :; done"), Timeouts.FAST);
             try {
-                var start = new NodeStart(new ClusterOptions().settings(cluster), new Cli.Common(), List.of(node));
+                var start = new NodeStart(new ClusterSettings().settings(cluster), new Cli.Common(), List.of(node));
                 return assertThrows(Cli.Exit.class, () -> start.run(List.of(), Duration.ZERO));
             } finally {
                 process.destroyForcibly();

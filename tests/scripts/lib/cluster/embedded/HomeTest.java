@@ -108,7 +108,7 @@ public class HomeTest {
     void nodesWithoutTheOthersThatNeverServedAreNoCluster() throws Exception {
         LocalCluster cluster = new LocalCluster(temp.resolve("cluster"));
         cluster.makeFolder();
-        cluster.reshape(new ClusterOptions().make());
+        cluster.reshape(new ClusterSettings().make());
         NodeSettings settings = new NodeSettings(cluster, Timeouts.FAST, "256m", "256m", false, false);
         LocalNode first = cluster.node(1);
         first.prepare(settings.properties(first));

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.options.cluster.ClusterOptions;
 import support.TestCluster;
 
 /** Tests how a cluster's ports are chosen, stored and reported. */
@@ -32,16 +33,14 @@ class NodePortsTest {
     @TempDir
     Path dataDir;
 
-    private static ClusterOptions options(String... args) {
-        ClusterOptions options = new ClusterOptions();
-        new CommandLine(options).parseArgs(args);
-        return options;
+    private static ClusterSettings options(String... args) {
+        return CommandLine.populateCommand(new ClusterOptions(), args).toSettings();
     }
 
     private Properties nodeProperties(int node) throws IOException {
         LocalCluster cluster = new LocalCluster(dataDir);
         Properties properties = new Properties();
-        properties.load(new StringReader(new ClusterOptions().settings(cluster).properties(cluster.node(node))));
+        properties.load(new StringReader(new ClusterSettings().settings(cluster).properties(cluster.node(node))));
         return properties;
     }
 

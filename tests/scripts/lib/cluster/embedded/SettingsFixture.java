@@ -9,7 +9,7 @@ public final class SettingsFixture {
 
     /** Returns the server.properties of a node. */
     public static String of(int node, Timeouts timeouts) throws IOException {
-        ClusterOptions options = new ClusterOptions();
+        ClusterSettings options = new ClusterSettings();
         options.timeouts = timeouts;
         LocalCluster cluster = new LocalCluster(Path.of("/nowhere"));
         return options.settings(cluster).properties(cluster.node(node));

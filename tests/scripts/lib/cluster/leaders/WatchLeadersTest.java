@@ -9,16 +9,16 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.*;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.AwakeClock;
 import support.TestCluster;
 
 /** Tests which answers of brokers about the active controller are trusted. They are planted in the order of arrival. */
 class WatchLeadersTest {
     private final List<Object> seen = new ArrayList<>();
-    private final LeaderWatch watch = new LeaderWatch(
-            Connection.of("watch-leaders", TestCluster.quiet(), e -> seen.add(e.get("controller")), List.of()),
-            Set.of(),
-            false);
+    private final Session session =
+            Connection.of("watch-leaders", TestCluster.quiet(), e -> seen.add(e.get("controller")), List.of());
+    private final LeaderWatch watch = new LeaderWatch(session, session, Set.of(), false);
     private final LeaderLink one, two, three;
 
     WatchLeadersTest() {

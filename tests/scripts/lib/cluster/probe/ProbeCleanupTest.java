@@ -93,7 +93,7 @@ class ProbeCleanupTest {
             brokers.coordinatorLookup = coordinatorLookup;
             Cli.Common common =
                     Connection.of("probe", new PrintWriter(err), event -> {}, List.of("-b", brokers.address()));
-            new Probe(common, null, Duration.ofMinutes(1), false) {
+            new Probe(common, common, null, Duration.ofMinutes(1), false) {
                 @Override
                 protected Admin admin(Properties properties) {
                     return interceptDeletions(super.admin(properties), errors);

@@ -11,7 +11,7 @@ import java.util.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.embedded.ClusterEnd;
-import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterSettings;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -94,7 +94,7 @@ class ClusterLeftoversTest {
             int usual = NodeSpec.clientPort(1);
             if (!LocalNode.isOpen(usual))
                 neighbour.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), usual));
-            ClusterOptions options = new ClusterOptions();
+            ClusterSettings options = new ClusterSettings();
             cluster().choosePorts(options, said::add);
             assertNotEquals(usual, options.portBase);
             assertEquals(
@@ -104,7 +104,7 @@ class ClusterLeftoversTest {
                     said);
 
             // With a base 1000 below the default, the first dedicated controller would need the neighbour's port.
-            ClusterOptions dedicated = new ClusterOptions();
+            ClusterSettings dedicated = new ClusterSettings();
             dedicated.brokers = 3;
             dedicated.controllers = 3;
             cluster().choosePorts(dedicated, said::add);
@@ -171,7 +171,7 @@ class ClusterLeftoversTest {
                 new HashMap<>(Map.of(1, Target.State.DOWN, 2, Target.State.RUNNING, 3, Target.State.DOWN));
         Map<String, String> ends = new HashMap<>(Map.of("kafka01", "137 false", "kafka03", "137 false"));
         var settings = new ExperimentCluster.Settings(null, Optional.empty(), home, null, null, home);
-        ContainerCluster containers = new ContainerCluster(settings, cluster.common, cluster.words) {
+        ContainerCluster containers = new ContainerCluster(settings, cluster.session, cluster.words) {
             @Override
             Map<Integer, Target.State> states() {
                 return states;
@@ -207,7 +207,7 @@ class ClusterLeftoversTest {
     void aLookThatFailsDoesNotEndTheWatch() throws Exception {
         ProcessCluster cluster = cluster();
         Iterator<Path> looks = List.of(home.resolve("gone"), home, home).iterator();
-        ProcessCluster vanishing = new ProcessCluster(cluster.settings, Set.of(), cluster.common, cluster.words) {
+        ProcessCluster vanishing = new ProcessCluster(cluster.settings, Set.of(), cluster.session, cluster.words) {
             @Override
             public Map<String, String> failures() throws IOException {
                 return Map.of("kafka01", Files.getFileStore(looks.next()).name());

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.FaultScript;
@@ -29,7 +29,7 @@ class ExemptionsTest {
         bad c; unblock c b; out b | FAIL | never reached
         bad c; unblock c b; out b b d | FAIL | duplicate
         """)
-    void anExemptionCoversOnlyItsOwnRecords(String steps, Verdict.Result result, String text) {
+    void anExemptionCoversOnlyItsOwnRecords(String steps, Result result, String text) {
         Judgement run = FaultScript.judge("out exactly-once", START + steps);
 
         assertEquals(result, run.result());
@@ -38,7 +38,7 @@ class ExemptionsTest {
 
     @ParameterizedTest
     @CsvSource({"table error INSERT; cell b 1 error, PASS", "point b INSERT, PASS", "point c INSERT, FAIL"})
-    void onlyTheRecordOfACellMayBeADeadLetterThatTheReferenceRunLacks(String cell, Verdict.Result result) {
+    void onlyTheRecordOfACellMayBeADeadLetterThatTheReferenceRunLacks(String cell, Result result) {
         String reference = START + "out b c d";
 
         Judgement run = FaultScript.judge("out dlq records", START + cell + "; dlq b; out c d", reference, reference);

@@ -20,12 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.xml.sax.InputSource;
 import picocli.CommandLine;
 import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.RepeatCommand;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.history.Compare;
+import scripts.lib.options.checks.JUnitOption;
 
 /** Pastes the Repeat command from each report into a real shell. */
 class RepeatCommandTest {
@@ -97,7 +98,7 @@ class RepeatCommandTest {
 
     private static CrashResult resultWith(String command) {
         return new CrashResult(
-                Verdict.Result.FAIL,
+                Result.FAIL,
                 "FAIL",
                 new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE, false),
                 0,
@@ -117,7 +118,7 @@ class RepeatCommandTest {
 
     private String fromJUnit(CrashResult result) throws Exception {
         Path file = directory.resolve("junit.xml");
-        JUnitReport junit = CommandLine.populateCommand(new JUnitReport(), "--junit", file.toString());
+        JUnitReport junit = CommandLine.populateCommand(new JUnitOption(), "--junit", file.toString());
         junit.addError("crash-test", "run", new CrashTestCases(null, result, REPORT).describeDoubt("FAIL"));
         junit.write("crash-test");
         return textOf(Files.readString(file));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Explanation;
@@ -36,7 +36,7 @@ class ResultScreenTest {
         var row = new CrashResult.Row(
                 "Crash", Optional.empty(), Optional.of("why"), Optional.empty(), Optional.empty(), Map.of(), "");
         CrashResult result = new CrashResult(
-                Verdict.Result.FAIL,
+                Result.FAIL,
                 "FAIL: A record was lost.",
                 new CrashResult.Rules(Compare.IDS, Guarantee.AT_LEAST_ONCE, false),
                 0,

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -17,16 +18,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.options.checks.JUnitOption;
 import support.TestCluster;
 
 class ExploreReportTest {
     private final StringWriter out = new StringWriter();
-    private final JUnitReport junit = new JUnitReport();
+    private final JUnitReport junit = new JUnitOption();
 
     private ExploreReport newReport(String version) throws Exception {
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
@@ -47,7 +50,16 @@ class ExploreReportTest {
             String version, String failedCheck, boolean namesVersion, boolean namesTransactions) throws Exception {
         ExploreReport report = newReport(version);
         var failure = new TrialResult(
-                "fail", Cli.ANOMALY, "FAIL: x", List.of(), 10, 1, Set.of(failedCheck), Set.of(), true, Duration.ZERO);
+                Optional.of(Result.FAIL),
+                Cli.ANOMALY,
+                "FAIL: x",
+                List.of(),
+                10,
+                1,
+                Set.of(failedCheck),
+                Set.of(),
+                true,
+                Duration.ZERO);
 
         report.addSchedule(
                 ScheduleGenerator.forCluster(1, Timeouts.FAST, false).next(), failure, Path.of("run"), Duration.ZERO);
@@ -67,7 +79,8 @@ class ExploreReportTest {
                 .filter(line -> both.toScenario().get(line).startsWith("pause"))
                 .boxed()
                 .toList();
-        var pass = new TrialResult("pass", Cli.OK, "", List.of(), 10, 0, Set.of(), Set.of(), true, Duration.ZERO);
+        var pass = new TrialResult(
+                Optional.of(Result.PASS), Cli.OK, "", List.of(), 10, 0, Set.of(), Set.of(), true, Duration.ZERO);
         ExploreReport report = newReport(null);
 
         report.addSchedule(both, pass, Path.of("run"), Duration.ZERO);
@@ -82,8 +95,8 @@ class ExploreReportTest {
         Path file = directory.resolve("junit.xml");
         CommandLine.populateCommand(junit, "--junit", file.toString());
         List<String> evidence = List.of("First lost records: 7");
-        var failure =
-                new TrialResult("fail", Cli.ANOMALY, "", evidence, 10, 1, Set.of(), Set.of(), true, Duration.ZERO);
+        var failure = new TrialResult(
+                Optional.of(Result.FAIL), Cli.ANOMALY, "", evidence, 10, 1, Set.of(), Set.of(), true, Duration.ZERO);
         ExploreReport report = newReport(null);
 
         report.addSchedule(new Schedule(List.of()), failure, directory, Duration.ZERO);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
@@ -43,7 +45,7 @@ class ScheduleSearchTest {
 
     private static TrialResult loss(long lost, String cause) {
         return new TrialResult(
-                lost > 0 ? "fail" : "pass",
+                lost > 0 ? Optional.of(Result.FAIL) : Optional.of(Result.PASS),
                 lost > 0 ? Cli.ANOMALY : Cli.OK,
                 "",
                 List.of(),

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.processing.ProcessingChecker;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
@@ -120,8 +121,8 @@ class LabConsumersTest {
         Path ledger = directory.resolve(records + ".jsonl");
         runGroup(ledger, records, null);
 
-        return ProcessingChecker.check(connection(), List.of(ledger.toFile()))
-                .fields()
+        return ResultWriter.fields(
+                        ProcessingChecker.check(ResultWriter.recordingIn(connection()), List.of(ledger.toFile())))
                 .asMap();
     }
 
@@ -132,7 +133,7 @@ class LabConsumersTest {
         LabConsumers consumers = runGroup(directory.resolve("own.jsonl"), records, command);
 
         var verdicts = consumers.own().orElseThrow().check(connection(), PowerLoss.HARMLESS);
-        return verdicts.get(0).fields().asMap();
+        return ResultWriter.fields(verdicts.get(0)).asMap();
     }
 
     /** Runs one lab's consumer group while records are produced. A null program selects the built-in group. */

@@ -8,10 +8,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.options.checks.StoredOptions;
 import support.PlantedRun;
 
 /** Tests the dashboard that the lab serves. */

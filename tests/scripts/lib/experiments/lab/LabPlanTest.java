@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.options.checks.StoredOptions;
 
 /** Tests how the lab numbers its steps. */
 class LabPlanTest {

@@ -36,6 +36,7 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
@@ -53,6 +54,7 @@ import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
+import scripts.lib.options.checks.JUnitOption;
 import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
@@ -480,7 +482,7 @@ class LabVerdictTest {
 
     private static ConsumerVerdict allDelivered() {
         Findings<ConsumerAnomaly> noFindings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
-        var pass = new Verdict.Outcome<>(Verdict.Result.PASS, noFindings, Set.<ConsumerAnomaly>of(), List.of(), false);
+        var pass = new Verdict.Outcome<>(Result.PASS, noFindings, Set.<ConsumerAnomaly>of(), List.of(), false);
         return new ConsumerVerdict(pass, "lab", "critical_data", List.of(), 90, 90);
     }
 
@@ -489,7 +491,7 @@ class LabVerdictTest {
         findings.count(ReportedAnomaly.NOT_PROCESSED, missing);
 
         Set<ReportedAnomaly> failed = missing == 0 ? Set.of() : Set.of(ReportedAnomaly.NOT_PROCESSED);
-        Verdict.Result result = Verdict.Result.of(missing > 0, true);
+        Result result = Result.of(missing > 0, true);
         var outcome = new Verdict.Outcome<>(result, findings, failed, List.of(), false);
         return new ReportedVerdict(outcome, "critical_data", "lab", 90 - missing);
     }
@@ -524,7 +526,7 @@ class LabVerdictTest {
     /** Writes the JUnit report, and returns the sorted class and name attributes of its test cases. */
     private List<String> junitTestCases(String fileName) throws Exception {
         Path file = directory.resolve(fileName);
-        JUnitReport junit = new JUnitReport();
+        JUnitReport junit = new JUnitOption();
         new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(junit)).parseArgs("--junit", "" + file);
         verdict.addTo(junit, "ended");
         junit.write("lab");

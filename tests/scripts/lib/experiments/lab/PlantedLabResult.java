@@ -14,6 +14,7 @@ import scripts.lib.checks.processing.GroupLedger;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
@@ -58,7 +59,7 @@ public final class PlantedLabResult {
                 "lab", "critical_data", ProcessingMode.AT_LEAST_ONCE, false, "read_uncommitted", null);
 
         return new ProcessingVerdict(
-                new Verdict.Outcome<>(Verdict.Result.PASS, noFindings, Set.of(), List.of(), false),
+                new Verdict.Outcome<>(Result.PASS, noFindings, Set.of(), List.of(), false),
                 header,
                 List.of("m-1"),
                 new ProcessingVerdict.Counts(records, records, 0));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import scripts.lib.checks.delivery.PlantedVerdicts;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -22,6 +23,7 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabIdentity;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.ScenarioExpectations;
 import support.PlantedRun;
 
 /**
@@ -37,6 +39,7 @@ public final class PlantedSubmission {
     private final String language;
     private long lostRecords;
     private boolean isAborted;
+    private boolean hasUnmetExpectation;
 
     /** @param variant a number that varies the timestamps, the latencies and the length of the outage between runs */
     public PlantedSubmission(int variant, String student, String language) {
@@ -47,6 +50,11 @@ public final class PlantedSubmission {
 
     public PlantedSubmission withLostRecords(long records) {
         lostRecords = records;
+        return this;
+    }
+
+    public PlantedSubmission withUnmetExpectation() {
+        hasUnmetExpectation = true;
         return this;
     }
 
@@ -67,6 +75,10 @@ public final class PlantedSubmission {
         verdict.hasBrokenOff = isAborted;
         if (!isAborted) {
             addCheckResults(verdict, run, acks.size());
+        }
+        if (hasUnmetExpectation) {
+            verdict.expectations = List.of(new ScenarioExpectations.Result("no-election", false, "There was one.", ""));
+            run.event(100, "lab", "expectation", "condition", "no-election", "met", false);
         }
 
         run.inOrder().write(directory);
@@ -120,7 +132,7 @@ public final class PlantedSubmission {
     }
 
     private static void addVerdictEvent(PlantedRun run, String type, Verdict<?> verdict) {
-        run.event(100, "check", type, verdict.fields().toArray());
+        run.event(100, "check", type, ResultWriter.fields(verdict).toArray());
     }
 
     private void writeLedgers(Path directory, List<Map<String, Object>> acks) throws IOException {

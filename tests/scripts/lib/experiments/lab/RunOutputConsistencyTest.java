@@ -37,8 +37,10 @@ import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
@@ -49,6 +51,7 @@ import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.options.checks.JUnitOption;
 import support.PlantedRun;
 import support.TestCluster;
 
@@ -442,7 +445,7 @@ class RunOutputConsistencyTest {
 
         Set<ReportedAnomaly> failed = Set.of(ReportedAnomaly.NOT_STORED);
         return new ReportedVerdict(
-                new Verdict.Outcome<>(Verdict.Result.FAIL, findings, failed, List.of(), false),
+                new Verdict.Outcome<>(Result.FAIL, findings, failed, List.of(), false),
                 "critical_data",
                 null,
                 ACKNOWLEDGED_RECORDS + records);
@@ -489,7 +492,7 @@ class RunOutputConsistencyTest {
         }
 
         private void addVerdictEvent(String type, Verdict<?> verdict) {
-            fixture.run.event(100, "check", type, verdict.fields().toArray());
+            fixture.run.event(100, "check", type, ResultWriter.fields(verdict).toArray());
         }
 
         /** Writes all outputs with the same code that a real lab uses at the end of a run. */
@@ -513,7 +516,7 @@ class RunOutputConsistencyTest {
             storedRun.readNew();
             terminalSummary = new LabSummary(messages, 80, storedRun.incidents()).text(List.of()) + finalLine;
 
-            JUnitReport junit = new JUnitReport();
+            JUnitReport junit = new JUnitOption();
             new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(junit))
                     .parseArgs("--junit", "" + directory.resolve("junit.xml"));
             fixture.verdict.addTo(junit, finalLine);

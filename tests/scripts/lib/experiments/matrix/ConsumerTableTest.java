@@ -13,6 +13,7 @@ import scripts.lib.checks.processing.GroupLedger;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
@@ -50,7 +51,7 @@ class ConsumerTableTest {
         Set<ProcessingAnomaly> failed = findings.found(anomaly -> anomaly.fails(cell.mode()));
         ProcessingVerdict verdict = new ProcessingVerdict(
                 new Verdict.Outcome<>(
-                        Verdict.Result.of(!failed.isEmpty(), incomplete.length == 0),
+                        Result.of(!failed.isEmpty(), incomplete.length == 0),
                         findings,
                         failed,
                         List.of(incomplete),

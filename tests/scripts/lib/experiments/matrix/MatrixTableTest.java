@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.FailoverMatrix;
 import scripts.lib.checks.delivery.DeliveryChecker;
 import scripts.lib.checks.delivery.ProducerLedger;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.steps.resilientproducer.Gaps;
@@ -56,7 +57,7 @@ class MatrixTableTest {
                 gapMs / 2,
                 Measure.LONGEST_GAP,
                 gapMs));
-        return new MatrixRun(plan, counts, new MatrixRun.Result(lost > 0 ? "fail" : "pass", 1, List.of()));
+        return new MatrixRun(plan, counts, new MatrixRun.Outcome(lost > 0 ? Result.FAIL : Result.PASS, 1, List.of()));
     }
 
     @Test
@@ -115,7 +116,7 @@ class MatrixTableTest {
         Map<Measure, Long> counts =
                 new EnumMap<>(MatrixRun.brokenOff(plan(own, 1), "", 0).measures());
         counts.putAll(Map.of(Measure.ACKNOWLEDGED, 1000L, Measure.SAID_LOST, 15L));
-        MatrixRun run = new MatrixRun(plan(own, 1), counts, new MatrixRun.Result("fail", 1, List.of()));
+        MatrixRun run = new MatrixRun(plan(own, 1), counts, new MatrixRun.Outcome(Result.FAIL, 1, List.of()));
         MatrixRun read = MatrixRun.of(
                 MatrixKind.PRODUCERS,
                 JSON.std.mapFrom(JSON.std.asString(run.fields().asMap())));

@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
@@ -44,7 +45,7 @@ class ProgramTableTest {
                 new ProgramResult.Plan(program, Fault.ISOLATE_LEADER, runNumber, 60_000),
                 counts,
                 history,
-                lost == 0 ? "pass" : "fail",
+                lost == 0 ? Result.PASS : Result.FAIL,
                 List.of(),
                 List.of(),
                 "a.log");

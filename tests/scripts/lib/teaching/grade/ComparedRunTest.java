@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 
 /** Tests the detection of copied runs, and of runs that name another student. */
@@ -19,7 +20,17 @@ class ComparedRunTest {
                 LongStream.range(firstFingerprint, endFingerprint).boxed().collect(Collectors.toSet());
         Event setup = new Event(Map.of("student", student));
         RunContent content = new RunContent(RunFiles.ALL, FileSignature.NONE, fingerprints, "checksum of " + student);
-        return new GradedRun(setup, new Event(Map.of()), "en", "pass", 0, List.of(), List.of(), 0, List.of(), content);
+        return new GradedRun(
+                setup,
+                new Event(Map.of()),
+                "en",
+                Optional.of(Result.PASS),
+                0,
+                List.of(),
+                List.of(),
+                0,
+                List.of(),
+                content);
     }
 
     /** Returns a run whose events no longer match the checksum that the unedited run recorded. */
@@ -27,7 +38,16 @@ class ComparedRunTest {
         Event setup = new Event(Map.of("student", student));
         List<Remark> remarks = List.of(Remark.disagrees("changed", RunFiles.EVENTS));
         return new GradedRun(
-                setup, new Event(Map.of()), "en", "pass", 0, List.of(), List.of(), 0, remarks, run.content());
+                setup,
+                new Event(Map.of()),
+                "en",
+                Optional.of(Result.PASS),
+                0,
+                List.of(),
+                List.of(),
+                0,
+                remarks,
+                run.content());
     }
 
     private static List<List<Remark>> detect(List<String> names, GradedRun... runs) {

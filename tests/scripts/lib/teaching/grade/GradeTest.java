@@ -209,6 +209,17 @@ class GradeTest {
     }
 
     @Test
+    void anUnmetExpectationExplainsAFailureWithoutAFailedCheck() throws Exception {
+        Path run = new PlantedSubmission(97, "Yan", "en").withUnmetExpectation().write(directory.resolve("yan"));
+
+        TestCluster.Run graded = TestCluster.run(
+                        Grade::run, "" + run, "--json", "--out", "" + directory.resolve("yan.html"))
+                .exits(0);
+
+        assertEquals("fail", graded.events().get(0).get("verdict"));
+    }
+
+    @Test
     void producesTableReportAndJsonEvents() throws Exception {
         Path page = directory.resolve("class.html");
         TestCluster.Run run = TestCluster.run(Grade::run, "" + submissions, "--out", "" + page)

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.FaultScript;
@@ -69,7 +69,7 @@ class BadRecordCheckTest {
     void aStopIsReportedForItsOwnRecordAndDoesNotFailTheRun() {
         Judgement run = FaultScript.judge("out", "feed 1; out a / feed 2; bad b; bad c; unblock c");
 
-        assertEquals(Verdict.Result.PASS, run.result());
+        assertEquals(Result.PASS, run.result());
         assertContains("The application stopped at 1 bad record.", List.of(run.lastLine()));
         assertEquals(
                 List.of(new Finding.RowNote(1, "skipped"), new Finding.RowNote(1, "stopped the application")),
@@ -81,7 +81,7 @@ class BadRecordCheckTest {
         BAD_RECORD | INCOMPLETE | stopped at a bad record at offset 1 of in-0 (ID b)
         TOO_LONG | FAIL |
         """)
-    void aStopThatEndsTheRunFailsOnlyWithMaxStall(String stall, Verdict.Result result, String doubt) {
+    void aStopThatEndsTheRunFailsOnlyWithMaxStall(String stall, Result result, String doubt) {
         String script = "feed 1; out a / feed 1; bad b; stall " + stall + " b; abort";
 
         assertEquals(result, FaultScript.judge("out", script).result());

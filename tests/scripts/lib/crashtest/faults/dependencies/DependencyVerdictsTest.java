@@ -6,7 +6,7 @@ import static scripts.lib.crashtest.faults.FaultScript.assertContains;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.FaultScript;
 
@@ -18,7 +18,7 @@ class DependencyVerdictsTest {
         uses db; ignores api | INCOMPLETE | never connected to the proxy of the dependency api
         uses db; connects; connects db:1 | INCOMPLETE | connected directly to the dependency db at db:1
         """)
-    void everyDependencyMustBeReachedOnlyThroughItsProxy(String steps, Verdict.Result result, String reason) {
+    void everyDependencyMustBeReachedOnlyThroughItsProxy(String steps, Result result, String reason) {
         Judgement run = FaultScript.judge("out", "feed 1; out a; " + steps + " / feed 1; out b");
 
         assertEquals(result, run.result());
@@ -27,13 +27,11 @@ class DependencyVerdictsTest {
 
     @ParameterizedTest
     @CsvSource({"hung, PASS", "hung-too-long, FAIL"})
-    void aHungCallIsInTheLastLineButFailsOnlyWithMaxStall(String step, Verdict.Result result) {
+    void aHungCallIsInTheLastLineButFailsOnlyWithMaxStall(String step, Result result) {
         Judgement run = FaultScript.judge("out", "feed 1; out a / feed 1; " + step + "; out b");
 
         assertEquals(result, run.result());
-        assertEquals(
-                result == Verdict.Result.FAIL,
-                run.isFailing(run.history.periods().get(1)));
+        assertEquals(result == Result.FAIL, run.isFailing(run.history.periods().get(1)));
         assertContains("unfinished for 30 s after one call (db: INSERT)", List.of(run.lastLine()));
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
@@ -31,7 +31,7 @@ class TableCheckTest {
         cell b 1 error; cell c 2 error no-error | PASS | despite 1 fault,
         cell b 1 error | INCOMPLETE | --fail-fast ended the table
         """)
-    void onlyAFinishedTablePassesAndEachResultCountsAsAFault(String cells, Verdict.Result result, String text) {
+    void onlyAFinishedTablePassesAndEachResultCountsAsAFault(String cells, Result result, String text) {
         Judgement run = Families.judge(PlantedTable.of("ids", "table error INSERT SEND; out b c d; " + cells)
                 .history());
 
@@ -46,7 +46,7 @@ class TableCheckTest {
         pause | cell b 1 pause not-reached; out b c b d | PASS
         error | hit b INSERT; cell b 1 error; out b c b d | PASS
         """)
-    void onlyAPausedInstanceMustNotRepeatAnOldRecordAfterANewerOne(String fault, String steps, Verdict.Result result) {
+    void onlyAPausedInstanceMustNotRepeatAnOldRecordAfterANewerOne(String fault, String steps, Result result) {
         History history = PlantedTable.of("one-key", "table " + fault + " INSERT; " + steps)
                 .history();
 
@@ -132,7 +132,7 @@ class TableCheckTest {
         out b=paid c d | out b=retrying b=failed c d; dlq b | PASS
         out b=1 b=2 c d | out b=1 b=1 c d; dlq b | FAIL
         """)
-    void aDeadLetterDoesNotHideADuplicate(String reference, String output, Verdict.Result result) {
+    void aDeadLetterDoesNotHideADuplicate(String reference, String output, Result result) {
         PlantedTable run = PlantedTable.ofCell("records dlq exactly-once", "error", "end; " + output, reference);
 
         assertEquals(result, Families.judge(run.history()).result());

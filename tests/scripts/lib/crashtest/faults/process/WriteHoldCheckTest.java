@@ -5,7 +5,7 @@ import static scripts.lib.crashtest.faults.FaultScript.assertContains;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.FaultScript;
@@ -20,7 +20,7 @@ class WriteHoldCheckTest {
     void aHoldWithoutACommitIsUntestedIfItIsShorterThanTheCommitInterval(String hold, String note, String untested) {
         Judgement run = FaultScript.judge("out", "feed 1; out a / feed 1; " + hold + "; out b");
 
-        assertEquals(Verdict.Result.PASS, run.result());
+        assertEquals(Result.PASS, run.result());
         assertContains(note, run.all(Finding.RowNote.class));
         assertContains(
                 untested,

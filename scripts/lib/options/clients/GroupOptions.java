@@ -1,46 +1,41 @@
 //DEPS info.picocli:picocli:4.7.7
 
-package scripts.lib.clients.group;
+package scripts.lib.options.clients;
 
 import java.io.File;
 import java.time.Duration;
 import java.util.*;
 import picocli.CommandLine.Option;
+import scripts.lib.clients.group.GroupProtocol;
+import scripts.lib.clients.group.GroupSettings;
+import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.HelpLayout;
 
-/** What a group processes, how, and for how long. */
+/** The options of resilient-consumer. */
 public final class GroupOptions {
-    enum Isolation {
-        READ_UNCOMMITTED,
-        READ_COMMITTED;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
+    private static final GroupSettings DEFAULTS = new GroupSettings();
 
     @HelpLayout.Group("Group options")
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Consume this topic (default: ${DEFAULT-VALUE}).")
-    public String topic = "critical_data";
+    String topic = DEFAULTS.topic;
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             description = "Join this consumer group (default: ${DEFAULT-VALUE}).")
-    public String group = "resilient-consumer";
+    String group = DEFAULTS.group;
 
     @Option(
             names = "--members",
             paramLabel = "N",
             description = "Start this many group members (default: ${DEFAULT-VALUE}).")
-    public int members = 3;
+    int members = DEFAULTS.members;
 
     @Option(
             names = "--processes",
             description = "Run each group member in its own process instead of a thread, so that you can kill"
                     + " individual members.")
-    public boolean processes;
+    boolean processes;
 
     @HelpLayout.Group("Processing options")
     @Option(
@@ -49,7 +44,7 @@ public final class GroupOptions {
             description = "Choose how group members process records and commit offsets (default: ${DEFAULT-VALUE}). The"
                     + " modes are at-least-once, at-most-once, auto-commit, exactly-once and copy. The exactly-once and"
                     + " copy modes write each record to --output-topic.")
-    public ProcessingMode mode = ProcessingMode.AT_LEAST_ONCE;
+    ProcessingMode mode = DEFAULTS.mode;
 
     @HelpLayout.Group("Group options")
     @Option(
@@ -57,7 +52,7 @@ public final class GroupOptions {
             paramLabel = "classic|consumer|share",
             description = "Choose the group protocol (default: ${DEFAULT-VALUE}). Use 'classic' or 'consumer' for a"
                     + " consumer group, and 'share' for a share group.")
-    public GroupProtocol protocol = GroupProtocol.CLASSIC;
+    GroupProtocol protocol = DEFAULTS.protocol;
 
     @HelpLayout.Group("Processing options")
     @Option(
@@ -65,27 +60,27 @@ public final class GroupOptions {
             paramLabel = "LEVEL",
             description = "Set the isolation level to read_uncommitted or read_committed (default: ${DEFAULT-VALUE})."
                     + " The exactly-once mode uses read_committed.")
-    Isolation isolation = Isolation.READ_UNCOMMITTED;
+    GroupSettings.Isolation isolation = DEFAULTS.isolation;
 
     @Option(
             names = "--output-topic",
             paramLabel = "TOPIC",
             description = "Write each processed record to this topic. The exactly-once and copy modes require this"
                     + " option.")
-    public String outputTopic;
+    String outputTopic;
 
     @Option(
             names = "--work",
             paramLabel = "DURATION",
             description = "Spend this long processing each record (default: no delay).")
-    Duration work = Duration.ZERO;
+    Duration work = DEFAULTS.work;
 
     @HelpLayout.Group("Run options")
     @Option(
             names = "--duration",
             paramLabel = "DURATION",
             description = "Leave the group and exit after this amount of time (default: run until you press Ctrl-C).")
-    Duration duration = Duration.ofDays(36_500);
+    Duration duration = DEFAULTS.duration;
 
     @Option(
             names = "--until-caught-up",
@@ -99,7 +94,7 @@ public final class GroupOptions {
             description = "Write the processed records and the offset commits to this ledger file, so that"
                     + " check-processing can verify them. If the file already contains this group's ledger, new entries"
                     + " are appended.")
-    public File ledgerFile;
+    File ledgerFile;
 
     @HelpLayout.Group("Group options")
     @Option(
@@ -107,8 +102,27 @@ public final class GroupOptions {
             arity = "1..*",
             paramLabel = "NAME=VALUE",
             description = "Set consumer properties. They override the properties from --command-config and --mode.")
-    public List<String> commandProperties = List.of();
+    List<String> commandProperties = DEFAULTS.commandProperties;
 
     @Option(names = "--member", hidden = true, description = "Run as this member, started by --processes.")
     String member;
+
+    public GroupSettings toSettings() {
+        GroupSettings settings = new GroupSettings();
+        settings.topic = topic;
+        settings.group = group;
+        settings.members = members;
+        settings.processes = processes;
+        settings.mode = mode;
+        settings.protocol = protocol;
+        settings.isolation = isolation;
+        settings.outputTopic = outputTopic;
+        settings.work = work;
+        settings.duration = duration;
+        settings.untilCaughtUp = untilCaughtUp;
+        settings.ledgerFile = ledgerFile;
+        settings.commandProperties = commandProperties;
+        settings.member = member;
+        return settings;
+    }
 }

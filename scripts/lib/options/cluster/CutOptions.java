@@ -1,20 +1,24 @@
 //DEPS info.picocli:picocli:4.7.7
 
-package scripts.lib.faults.power;
+package scripts.lib.options.cluster;
 
 import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import scripts.lib.faults.power.CutSettings;
+import scripts.lib.faults.power.Unsynced;
 
-/** Which nodes lose their power, and how much of what they had not flushed. */
+/** The options of power-off. */
 public final class CutOptions {
+    private static final CutSettings DEFAULTS = new CutSettings();
+
     @Parameters(
             paramLabel = "NODE",
             arity = "1..*",
             description = "Cut the power to these nodes at the same time. Specify each node by ID or name, such as 1 or"
                     + " kafka01. You can also use these selectors: controller, leader:TOPIC-PARTITION,"
                     + " coordinator:GROUP, rack:NAME, random and all.")
-    public List<String> targets;
+    List<String> targets;
 
     @Option(
             names = "--unsynced",
@@ -22,19 +26,26 @@ public final class CutOptions {
             converter = Unsynced.Converter.class,
             description = "Choose how much unflushed data to discard (default: all). You can also specify a duration."
                     + " For example, 30s discards only the data written in the last 30 seconds before the power cut.")
-    Unsynced unsynced = Unsynced.ALL;
+    Unsynced unsynced = DEFAULTS.unsynced;
 
     @Option(
             names = "--torn",
             description = "Simulate a torn write by leaving part of the first discarded batch on disk.")
-    public boolean torn;
+    boolean torn;
 
     @Option(names = "--dry-run", description = "Show what would happen, but don't cut the power.")
     boolean dryRun;
 
     @Option(names = "--force", description = "Proceed even if the quorum would be lost or partitions would go offline.")
-    public boolean force;
+    boolean force;
 
-    /** Names of topics, or their beginnings: with others the cut is refused. Empty for all topics. */
-    public List<String> onlyTopics = List.of();
+    public CutSettings toSettings() {
+        CutSettings settings = new CutSettings();
+        settings.targets = targets;
+        settings.unsynced = unsynced;
+        settings.torn = torn;
+        settings.dryRun = dryRun;
+        settings.force = force;
+        return settings;
+    }
 }

@@ -1,8 +1,9 @@
-package scripts.lib.checks.reported;
+package scripts.lib.options.checks;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;

@@ -1,24 +1,13 @@
-//DEPS info.picocli:picocli:4.7.7
-
 package scripts.lib.cluster.embedded;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.Option;
-import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Invocation;
 
-/** The option that names the data directory of the lab's own nodes, and how to pass it on in advice. */
-public final class NodesFolder {
-    @HelpLayout.Group("Cluster options")
-    @Option(
-            names = "--data-dir",
-            paramLabel = "DIR",
-            description = "Use this data directory for the local cluster (default: $$KRAFT_LAB_HOME/cluster, or"
-                    + " ~/.kraft-lab/cluster if that variable isn't set).",
-            defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
-    public Path dataDir;
+/** Knows the default data directory of the local cluster, and how to name another one in advice. */
+public final class DataDirs {
+    private DataDirs() {}
 
     public static Path defaultDataDir() {
         String home = System.getenv().getOrDefault("KRAFT_LAB_HOME", usualHome().toString());

@@ -1,9 +1,12 @@
-package scripts.lib.checks.verdict;
+package scripts.lib.options.checks;
 
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Option;
+import scripts.lib.checks.verdict.OverallVerdict;
+import scripts.lib.checks.verdict.ShortVerdict;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 
@@ -42,7 +45,7 @@ public final class VerdictOutput {
         if (isShort(common)) {
             printShort(common.out, ShortVerdict.of(verdict));
         } else if (!common.json) {
-            verdict.print(common.out, TerminalWidth.of(common.out));
+            verdict.longForm(TerminalWidth.of(common.out)).forEach(common.out::println);
         }
     }
 

@@ -1,4 +1,4 @@
-package scripts.lib.clients.perf;
+package scripts.lib.options.clients;
 
 import java.util.Map;
 import java.util.Optional;

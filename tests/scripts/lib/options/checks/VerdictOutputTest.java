@@ -1,4 +1,4 @@
-package scripts.lib.checks.verdict;
+package scripts.lib.options.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +17,10 @@ import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.ShortVerdict;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
@@ -76,7 +80,7 @@ public class VerdictOutputTest {
         Findings<ProcessingAnomaly> findings = new Findings<>(EnumSet.allOf(ProcessingAnomaly.class));
         assertEquals(
                 "PASS: group g processed all 2,000 committed records of t, once and in order.",
-                shortForm(processing(Verdict.Result.PASS, findings, List.of())));
+                shortForm(processing(Result.PASS, findings, List.of())));
 
         findings.add(ProcessingAnomaly.SKIPPED, 2, 3, () -> place(2, 17));
         assertEquals("""
@@ -84,7 +88,7 @@ public class VerdictOutputTest {
             Inconclusive: partition 1 does not answer.
             FAIL: group g failed the check for at-least-once mode (2,000 committed records
               of t).\
-            """, shortForm(processing(Verdict.Result.FAIL, findings, List.of("partition 1 does not answer"))));
+            """, shortForm(processing(Result.FAIL, findings, List.of("partition 1 does not answer"))));
     }
 
     @Test
@@ -106,8 +110,8 @@ public class VerdictOutputTest {
                 -1,
                 1,
                 () -> place(-1, 9).with("id", "a7").with("line", 9));
-        Verdict.Outcome<ReportedAnomaly> outcome = new Verdict.Outcome<>(
-                Verdict.Result.FAIL, findings, Set.of(ReportedAnomaly.NOT_STORED), List.of(), false);
+        Verdict.Outcome<ReportedAnomaly> outcome =
+                new Verdict.Outcome<>(Result.FAIL, findings, Set.of(ReportedAnomaly.NOT_STORED), List.of(), false);
 
         String text = shortForm(new ReportedVerdict(outcome, "t", null, 1));
         assertTrue(
@@ -123,7 +127,7 @@ public class VerdictOutputTest {
     }
 
     private static ProcessingVerdict processing(
-            Verdict.Result result, Findings<ProcessingAnomaly> findings, List<String> incomplete) {
+            Result result, Findings<ProcessingAnomaly> findings, List<String> incomplete) {
         return new ProcessingVerdict(
                 new Verdict.Outcome<>(result, findings, findings.found(kind -> true), incomplete, false),
                 new GroupLedger.Head("g", "t", ProcessingMode.AT_LEAST_ONCE, false, "read_committed", null),
@@ -137,7 +141,8 @@ public class VerdictOutputTest {
 
     private static String longForm() {
         StringWriter text = new StringWriter();
-        VERDICTS.forEach(verdict -> verdict.print(new PrintWriter(text, true), TerminalWidth.NO_LIMIT));
+        VERDICTS.forEach(
+                verdict -> verdict.longForm(TerminalWidth.NO_LIMIT).forEach(new PrintWriter(text, true)::println));
         return text + "FAIL: payments lost 1,163 of 5,425 acknowledged records; 1163 records were lost.\n";
     }
 

@@ -1,4 +1,4 @@
-package scripts.lib.checks.reported;
+package scripts.lib.options.checks;
 
 import java.io.File;
 import java.io.OutputStream;
@@ -14,8 +14,17 @@ import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.log.EndOffsets;
+import scripts.lib.checks.reported.OutputFollower;
+import scripts.lib.checks.reported.RecordId;
+import scripts.lib.checks.reported.ReportedProcessedCheck;
+import scripts.lib.checks.reported.ReportedRecords;
+import scripts.lib.checks.reported.ReportedStoredCheck;
+import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Guarantee;
 
 /** The options that collect the records that a running program reports, and then compare them with the Kafka log. */
@@ -72,7 +81,7 @@ public final class ReportedRecordsOptions {
     }
 
     /** Records the current end of all topics and of the program's log file. Call this before the program starts. */
-    public void start(Cli.Common common) throws Exception {
+    public void start(Session common) throws Exception {
         if (stored != null) {
             endOffsetsAtStart = EndOffsets.fetch(common);
         }
@@ -98,8 +107,8 @@ public final class ReportedRecordsOptions {
     }
 
     /** Reads the remaining output after the program has exited. */
-    public void finish(Cli.Common common) throws InterruptedException {
-        follower.finish(common.options.timeout.toMillis());
+    public void finish(Session common) throws InterruptedException {
+        follower.finish(common.timeout().toMillis());
     }
 
     /**
@@ -107,31 +116,31 @@ public final class ReportedRecordsOptions {
      *
      * @param writtenTopics the topics that the witness proxy saw the program write to
      */
-    public List<ReportedVerdict> check(Cli.Common common, Set<String> writtenTopics, File ledger, TopicFilter filter)
+    public List<ReportedVerdict> check(Session common, Set<String> writtenTopics, File ledger, TopicFilter filter)
             throws Exception {
+        CheckContext context = ResultWriter.recordingIn(common);
         RecordId recordId = storedOptions.recordId();
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
             Set<String> topics =
                     topicsToSearch(common, DeliveryCheck.withoutInternalTopics(writtenTopics, ledger), filter);
-            verdicts.add(ReportedStoredCheck.run(common, stored, recordId, topics, endOffsetsAtStart));
+            verdicts.add(ReportedStoredCheck.run(context, stored, recordId, topics, endOffsetsAtStart));
         }
 
         if (processed != null) {
             List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger), filter);
             if (commits.isEmpty() && !writtenTopics.isEmpty()) {
                 // The check of the produced records could otherwise pass the run, although this check never ran.
-                verdicts.add(ReportedProcessedCheck.reportNoCommits(common, processed));
+                verdicts.add(ReportedProcessedCheck.reportNoCommits(context, processed));
             }
             verdicts.addAll(ReportedProcessedCheck.run(
-                    common, processed, recordId, commits, follower.whyLinesMayBeLost(commits)));
+                    context, processed, recordId, commits, follower.whyLinesMayBeLost(commits)));
         }
         return verdicts;
     }
 
     /** If the proxy saw no writes, falls back to --topic, and then to all topics that grew while the program ran. */
-    private Set<String> topicsToSearch(Cli.Common common, Set<String> writtenTopics, TopicFilter filter)
-            throws Exception {
+    private Set<String> topicsToSearch(Session common, Set<String> writtenTopics, TopicFilter filter) throws Exception {
         if (!writtenTopics.isEmpty()) {
             return writtenTopics;
         }

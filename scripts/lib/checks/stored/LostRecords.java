@@ -1,4 +1,4 @@
-package scripts.lib.analysis.report;
+package scripts.lib.checks.stored;
 
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +10,7 @@ import scripts.lib.core.events.Event;
  * Collects the acknowledgement times of lost records. Current verdicts give a time range that covers all lost
  * records, whereas verdicts from earlier releases give only the timestamps of the first few.
  */
-final class LostRecords {
+public final class LostRecords {
     private static final int MAX_EXAMPLES = 500;
 
     /**
@@ -22,7 +22,7 @@ final class LostRecords {
     private long recordsInTimeRanges;
 
     /** Adds the lost records from the verdict of a delivery check. */
-    void add(Event verdict) {
+    public void add(Event verdict) {
         if (verdict.has("lostFrom") && verdict.has("lostTo")) {
             recordsInTimeRanges += verdict.whole("lost", 0);
             for (String bound : List.of("lostFrom", "lostTo")) {
@@ -49,7 +49,7 @@ final class LostRecords {
     }
 
     /** Returns the count and the known times for the chart, or null if no record was lost or no time is known. */
-    Map<String, Object> toReportJson(long lostCount, LongToDoubleFunction toRunSeconds) {
+    public Map<String, Object> toReportJson(long lostCount, LongToDoubleFunction toRunSeconds) {
         if (lostCount == 0 || timesUs.isEmpty()) {
             return null;
         }

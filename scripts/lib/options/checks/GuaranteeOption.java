@@ -1,4 +1,4 @@
-package scripts.lib.checks.verdict;
+package scripts.lib.options.checks;
 
 import picocli.CommandLine.Option;
 import scripts.lib.core.util.Guarantee;

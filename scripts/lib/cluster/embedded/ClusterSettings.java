@@ -7,143 +7,57 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.HelpLayout;
 
-/** The options of 'cluster up': what a new cluster is made of, and how its nodes run. */
-public final class ClusterOptions {
+/** What a new cluster is made of, and how its nodes run. A null value leaves the choice to the cluster. */
+public final class ClusterSettings {
     private static final int MOST = 9;
     private static final int LOWEST_PORT = 1024;
     private static final int HIGHEST_PORT = 63_500; // the last controller's is 1801 above it
-    private static final String HEAP = "512m";
-    private static final String CONTROLLER_HEAP = "256m";
+    public static final String HEAP = "512m";
+    public static final String CONTROLLER_HEAP = "256m";
 
-    @HelpLayout.Group("Options for a new cluster")
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            description = "Create this many combined nodes (default: 3). Each one is both a broker and a controller.")
     public Integer nodes;
 
-    @Option(
-            names = "--brokers",
-            paramLabel = "N",
-            description = "Create this many brokers, and run the controllers on separate nodes. If you specify only"
-                    + " --controllers, the cluster has 3 brokers.")
     public Integer brokers;
 
-    @Option(
-            names = "--controllers",
-            paramLabel = "N",
-            description = "Create this many dedicated controllers. If you specify only --brokers, the cluster has 3"
-                    + " controllers.")
     public Integer controllers;
 
-    @Option(
-            names = "--racks",
-            paramLabel = "RACK",
-            split = ",",
-            description = "Assign the brokers to the racks in this comma-separated list, in round-robin order (default:"
-                    + " one rack per broker).")
-    List<String> racks = List.of();
+    public List<String> racks = List.of();
 
-    @Option(
-            names = "--port-base",
-            paramLabel = "PORT",
-            description = "Use this client port for the first broker, kafka01 (default: 29192). Each subsequent"
-                    + " broker's port is 100 higher than the previous one.")
     public Integer portBase;
 
-    @Option(
-            names = "--kafka",
-            paramLabel = "VERSION",
-            description = "Run an older Kafka version (3.3 or later). You can upgrade the cluster later.")
     public String kafka = BrokerJars.OWN;
 
-    @Option(
-            names = "--static-quorum",
-            description = "Use a static controller quorum, which has a fixed set of voters. Kafka versions before 3.9"
-                    + " always use a static quorum.")
-    boolean staticQuorum;
+    public boolean staticQuorum;
 
-    @Option(
-            names = "--security",
-            paramLabel = "none|tls|sasl|sasl-tls",
-            description = "Enable TLS, SCRAM authentication, or both. The cluster is created with three users: admin,"
-                    + " producer and consumer.")
-    ClusterShape.Security security;
+    public ClusterShape.Security security;
 
-    @Option(
-            names = "--expired",
-            description = "Give the nodes an expired TLS certificate, so that you can see how clients react.")
-    boolean expired;
+    public boolean expired;
 
-    @HelpLayout.Group("Options for starting and stopping")
-    @Option(
-            names = "--timeouts",
-            paramLabel = "default|fast",
-            description = "Choose between Kafka's default timeouts and shorter ones. With 'fast', outages end sooner."
-                    + " If you omit this option, the cluster keeps the timeouts of its running nodes. If"
-                    + " no nodes are running, Kafka's defaults apply.")
     public Timeouts timeouts;
 
-    @Option(
-            names = "--links",
-            description = "Route all traffic to the nodes through a proxy, so that you can inject network partitions"
-                    + " and delays. On macOS, you can't combine this option with TLS.")
     public boolean links;
 
-    @Option(
-            names = "--batch-replication",
-            description = "Make the followers fetch in larger batches, which raises the throughput on a small machine."
-                    + " Records are then replicated up to 25 ms later. This option applies only to the nodes that the"
-                    + " command starts.")
     public boolean batchReplication;
 
-    @Mixin
     public BrokerProperties brokerProperties = new BrokerProperties();
 
     /** Leaves the default ports to the user's own cluster, which other commands expect there. */
     public boolean avoidsDefaultPorts;
 
-    @Option(
-            names = "--fresh",
-            description = "Stop any running nodes and delete their data before 'up' starts the cluster.")
     public boolean fresh;
 
-    @Option(
-            names = "--force",
-            description = "If lab or failover-matrix is using the cluster, stop that command first. This option applies"
-                    + " to 'down', 'delete' and 'up --fresh'.")
-    boolean force;
+    public boolean force;
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            converter = HeapSize.class,
-            description = "Set the heap size of each broker or combined node (default: " + HEAP + ").")
-    String heap;
+    public String heap;
 
-    @Option(
-            names = "--controller-heap",
-            paramLabel = "SIZE",
-            converter = HeapSize.class,
-            description = "Set the heap size of each dedicated controller (default: " + CONTROLLER_HEAP + ").")
-    String controllerHeap;
+    public String controllerHeap;
 
-    /** Reads the size of a heap, and has 1GB as 1024m, which Java takes. */
-    static final class HeapSize implements ITypeConverter<String> {
-        @Override
-        public String convert(String text) {
-            long mebibytes = ByteSize.parseBytes(text) >> 20;
-            if (mebibytes > 0) return mebibytes + "m";
-            throw new TypeConversionException("'" + text + "' is too small for a heap. Use a size such as 512m");
-        }
+    /** Returns a size such as 1GB in the form 1024m, which Java accepts for a heap. */
+    public static String inMebibytes(String size) {
+        return (ByteSize.parseBytes(size) >> 20) + "m";
     }
 
     /** Returns the shape of a cluster that is not there yet. */

@@ -141,7 +141,7 @@ class ArchitectureTest {
     void oneClassAsksForTheQuorum() throws IOException {
         Pattern request = Pattern.compile("\\.describeMetadataQuorum\\(|new DescribeQuorumRequest\\b");
 
-        assertEquals(List.of(), find(LIB, request, (file, match) -> !file.endsWith("QuorumQuery.java")));
+        assertEquals(List.of(), find(LIB, request, (file, match) -> !file.endsWith("QuorumRequests.java")));
     }
 
     @Test

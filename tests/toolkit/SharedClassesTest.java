@@ -25,17 +25,17 @@ class SharedClassesTest {
     @CsvSource({
         "CreateTopic, ConnectedAdmin Numbers Phrases",
         "PerfTest, ConnectedAdmin Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
-                + " PartitionReplicas PartitionState Phrases QuorumQuery ReleasablePipe StallDiagnosis Terminal",
+                + " PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe StallDiagnosis Terminal",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
-                + " Observations QuorumQuery QuorumSample QuorumStatus",
+                + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
-            + " QuorumQuery QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
+            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
-                + " PartitionState Phrases QuorumQuery QuorumSample QuorumStatus Reassignments StatusArea",
+                + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",
         "ResilientProducer, ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"
-                + " OutputQueue PartitionReplicas PartitionState Phrases QuorumQuery ReleasablePipe StallDiagnosis"
+                + " OutputQueue PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe StallDiagnosis"
     })
     void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));

@@ -11,7 +11,7 @@ import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 
 /**
  * Looks at where partitions end whose acknowledged offsets could not all be reached: twice, since a high watermark that
@@ -107,7 +107,7 @@ final class LogEnds {
 
     /** Asks the quorum: without it, the ISRs are what they were when it was lost. */
     private void requireQuorum() throws Exception {
-        QuorumQuery.describe(admin, responseTimeoutMs());
+        QuorumRequests.describe(admin, responseTimeoutMs());
     }
 
     private int responseTimeoutMs() throws InterruptedException {

@@ -63,9 +63,10 @@ final class ReplicaEnds {
                         ApiKeys.LIST_OFFSETS.latestVersion(false), ListOffsetsRequest.DEBUGGING_REPLICA_ID)
                 .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(wanted));
 
+        // The handshake may take as long as the request.
         Map<TopicPartition, Long> ends = new HashMap<>();
         try (NodeClient client = new NodeClient(clients, node)) {
-            for (var topic : ((ListOffsetsResponse) client.send(request, timeoutMs)).topics()) {
+            for (var topic : ((ListOffsetsResponse) client.send(request, 2 * timeoutMs)).topics()) {
                 for (var partition : topic.partitions()) {
                     if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
                         ends.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());

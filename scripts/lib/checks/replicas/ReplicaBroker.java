@@ -2,6 +2,7 @@
 
 package scripts.lib.checks.replicas;
 
+import scripts.lib.core.kafka.PortState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import org.apache.kafka.common.Node;
@@ -31,7 +32,10 @@ final class ReplicaBroker implements AutoCloseable {
 
         try {
             return (FetchResponse) client.send(request, TIMEOUT_MS);
-        } catch (NodeClient.Failure | UnsupportedVersionException e) {
+        } catch (NodeClient.Failure e) {
+            // The reason becomes a part of a finding, where the advice for a silent node would be out of place.
+            failure = new IOException(e.problem.state() == PortState.SILENT ? "no response" : e.getMessage(), e);
+        } catch (UnsupportedVersionException e) {
             failure = new IOException(e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -80,7 +80,7 @@ public final class ReportedStoredCheck {
     }
 
     /**
-     * Emits a single verdict for all topics, because the program's output doesn't name each record's topic.
+     * Returns a single verdict for all topics, because the program's output doesn't name each record's topic.
      *
      * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
      */

@@ -49,7 +49,7 @@ public final class ResultReader {
     }
 
     /** The check of a topic shares its type of event with the check of a ledger. */
-    public static Optional<Check> checkOf(Event event) {
+    private static Optional<Check> checkOf(Event event) {
         return Stream.of(Check.values())
                 .filter(check -> ResultWriter.eventType(check).equals(event.type()))
                 .filter(check -> check != Check.DELIVERY || event.has(StoredNames.fieldOf(Count.ACKNOWLEDGED)))
@@ -154,8 +154,7 @@ public final class ResultReader {
 
     /**
      * An earlier release stored no causes, so they are derived from the run's settings. That happens only if none of
-     * the
-     * check's results has causes.
+     * the check's results has causes.
      *
      * @param acks the producers' setting, or an empty string if it is unknown
      */

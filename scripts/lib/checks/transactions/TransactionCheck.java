@@ -36,7 +36,7 @@ public final class TransactionCheck {
 
     private TransactionCheck() {}
 
-    /** Emits and returns the verdict. There is none if the ledgers have no transactions in the selected topics. */
+    /** Returns the verdict. There is none if the ledgers have no transactions in the selected topics. */
     public static Optional<TransactionVerdict> run(
             CheckContext context, List<File> ledgers, Predicate<String> isSelected) throws Exception {
         TransactionCheck check = new TransactionCheck();

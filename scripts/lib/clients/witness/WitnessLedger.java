@@ -75,7 +75,7 @@ public final class WitnessLedger implements Closeable {
     /** A client that outlives the proxy may still commit its open transaction, for example through the next proxy. */
     private final Set<String> clientIdsAtClose = new HashSet<>();
 
-    /** @param common receives the events, and provides the settings for metadata lookups */
+    /** @param cluster provides the settings for metadata lookups */
     public WitnessLedger(Path file, ClusterConnection cluster, Reporter reporter) throws IOException {
         this(file, reporter, new MetadataLookup(cluster), () -> Event.micros(Instant.now()));
     }

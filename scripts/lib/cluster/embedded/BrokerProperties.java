@@ -18,8 +18,7 @@ import scripts.lib.core.os.OwnFiles;
 
 /**
  * The broker settings that the user has chosen. The data directory keeps the settings while any node runs, so that a
- * node that starts
- * later gets the same ones.
+ * node that starts later gets the same ones.
  */
 public final class BrokerProperties {
     private static final String FILE_NAME = "broker-overrides.properties";

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Await;
@@ -97,7 +97,7 @@ final class QuorumRerouting {
     /** Returns true once every node's metadata log has the new addresses. */
     private static boolean hasOnlyLinkedAddresses(Admin admin) throws InterruptedException {
         try {
-            QuorumInfo quorum = QuorumQuery.describe(admin);
+            QuorumInfo quorum = QuorumRequests.describe(admin);
             long logLengths = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
                     .map(QuorumInfo.ReplicaState::logEndOffset)
                     .distinct()

@@ -10,7 +10,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.os.LocalProcess;
 
 /** Changes who votes in a running cluster with a dynamic quorum (KIP-853). */
@@ -100,7 +100,7 @@ final class VoterChange {
 
     private static QuorumInfo quorum(Admin admin) throws Exception {
         try {
-            return QuorumQuery.describe(admin);
+            return QuorumRequests.describe(admin);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
                 throw new Cli.Exit(

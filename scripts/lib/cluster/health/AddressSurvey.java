@@ -22,7 +22,7 @@ import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.QuorumSample;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 
 /** Asks each bootstrap address and each advertised address which cluster and which quorum it belongs to. */
 final class AddressSurvey {
@@ -141,7 +141,7 @@ final class AddressSurvey {
         }
 
         private Optional<QuorumSample> describeQuorum() throws NodeClient.Failure, InterruptedException {
-            var response = (DescribeQuorumResponse) client.send(QuorumQuery.request(), timeoutMs);
+            var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
             return Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())
                     ? Optional.of(QuorumSample.of(response.data())).filter(QuorumSample::isFollowed)
                     : Optional.empty();

@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.connection.NetworkClients;
 import scripts.lib.core.connection.RoundTrip;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.AwakeClock;
 
 /**
@@ -127,7 +127,7 @@ final class LeaderLink {
             List<String> topics = owner.topics().isEmpty() ? null : List.copyOf(owner.topics());
             return new MetadataRequest.Builder(topics, false);
         }
-        return QuorumQuery.request();
+        return QuorumRequests.request();
     }
 
     /** Takes what the client's last poll has brought: an answer, the end of the connection, or nothing for too long. */

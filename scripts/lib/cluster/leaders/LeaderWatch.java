@@ -29,7 +29,7 @@ import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.AwakeClock;
 import scripts.lib.core.util.Reporter;
 
@@ -123,7 +123,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     private void addControllers(Admin admin) throws InterruptedException {
         try {
-            QuorumInfo quorum = QuorumQuery.describe(admin, roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
+            QuorumInfo quorum = QuorumRequests.describe(admin, roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
             quorum.nodes().values().forEach(this::addController);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {

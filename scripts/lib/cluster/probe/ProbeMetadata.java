@@ -13,7 +13,7 @@ import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {
@@ -99,7 +99,7 @@ final class ProbeMetadata {
      */
     ProbeDetail describeQuorum(Admin admin) throws Exception {
         int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(3_000));
-        QuorumInfo quorum = QuorumQuery.describe(admin, patience);
+        QuorumInfo quorum = QuorumRequests.describe(admin, patience);
         int voters = quorum.voters().size();
         long followers = QuorumSample.ofVoters(quorum).followers().size();
         hasController = QuorumSample.ofVoters(quorum).isFollowed();

@@ -23,7 +23,7 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.kafka.ClusterNodes;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.core.util.Await;
 import scripts.lib.steps.killnode.Access;
@@ -156,7 +156,7 @@ public abstract class ExperimentCluster {
     public void askRoles() throws Exception {
         try (Admin admin = session.admin()) {
             Set<Integer> brokers = isFound() ? unfencedBrokers(admin) : startedBrokers(admin);
-            Set<Integer> voters = QuorumQuery.describe(admin).voters().stream()
+            Set<Integer> voters = QuorumRequests.describe(admin).voters().stream()
                     .map(QuorumInfo.ReplicaState::replicaId)
                     .collect(Collectors.toCollection(TreeSet::new));
             roles = new ClusterRoles(brokers, voters);

@@ -316,7 +316,7 @@ public final class ClusterObserver implements AutoCloseable {
             throws NodeClient.Failure, InterruptedException {
         Set<Errors> errors;
         try {
-            var response = (DescribeQuorumResponse) client.send(QuorumQuery.request(), timeoutMs);
+            var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
             errors = response.errorCounts().keySet();
             if (Set.of(Errors.NONE).containsAll(errors)) {
                 QuorumSample sample = QuorumSample.of(response.data());

@@ -84,12 +84,12 @@ public final class StallDiagnosis {
     }
 
     /**
-     * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still responds
-     * for some seconds. That only delays one hint, so this doesn't judge the voters' fetch times as the observer does.
+     * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
+     * responds for some seconds. That only delays one hint, so the voters' fetch times aren't judged here.
      */
     private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
         try {
-            return QuorumQuery.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
+            return QuorumRequests.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
                             .leaderId()
                     < 0;
         } catch (ExecutionException e) {

@@ -146,13 +146,14 @@ public final class LabVerdict extends RunVerdict {
         return expectations.stream().filter(result -> !result.isMet()).findFirst();
     }
 
+    /** The readers are checked before the group. The report lists their reasons in the same order. */
     private List<Verdict<?>> verdicts() {
         List<Verdict<?>> all = new ArrayList<>(transactions);
         if (delivery != null) all.addAll(delivery.verdicts());
         if (word != null) all.add(word);
         if (load != null) all.add(load);
-        if (group != null) all.addAll(group.verdicts());
         if (readers != null) all.addAll(readers.verdicts());
+        if (group != null) all.addAll(group.verdicts());
         return all;
     }
 

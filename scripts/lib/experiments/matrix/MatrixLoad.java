@@ -16,7 +16,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
@@ -80,7 +80,7 @@ final class MatrixLoad implements Workload, Writing, AutoCloseable {
 
     /** Returns the node that is the active controller. */
     int controller() throws Exception {
-        return QuorumQuery.describe(admin).leaderId();
+        return QuorumRequests.describe(admin).leaderId();
     }
 
     @Override

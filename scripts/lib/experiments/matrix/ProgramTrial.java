@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.Await;
 import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
@@ -163,7 +163,7 @@ final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener
 
     /** Returns a node that leads a partition of every topic and isn't the active controller. */
     private int chooseTarget(Admin admin) throws Exception {
-        int controller = QuorumQuery.describe(admin).leaderId();
+        int controller = QuorumRequests.describe(admin).leaderId();
         for (int node : cluster.cluster.roles().nodes()) {
             if (node != controller && partitionsLedBy(node, admin).size() == programs.size()) {
                 return node;

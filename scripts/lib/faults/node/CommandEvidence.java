@@ -17,7 +17,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.PortState;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.Await;
 import scripts.lib.steps.killnode.Injector;
 import scripts.lib.steps.killnode.Target;
@@ -121,7 +121,7 @@ public final class CommandEvidence {
     private Set<Integer> findFetchingVoters() throws InterruptedException {
         Set<Integer> fetching = new HashSet<>();
         try (Admin admin = cluster.session.admin()) {
-            for (var voter : QuorumQuery.describe(admin).voters()) {
+            for (var voter : QuorumRequests.describe(admin).voters()) {
                 long fetchMs = voter.lastFetchTimestamp().orElse(Long.MIN_VALUE);
                 if (fetchMs > firstFetchesMs.computeIfAbsent(voter.replicaId(), id -> fetchMs)) {
                     fetching.add(voter.replicaId());

@@ -35,7 +35,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.observer.QuorumQuery;
+import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.os.Platform;
 import scripts.lib.faults.model.ClusterSite;
 import scripts.lib.faults.model.FaultTask;
@@ -362,7 +362,7 @@ public class Faults {
     /** Returns a follower in sync; the active controller, which does more than follow, only where there is no other. */
     public int followerOf(TopicPartition partition) throws Exception {
         try (Admin admin = cluster.session.admin()) {
-            int controller = QuorumQuery.describe(admin).leaderId();
+            int controller = QuorumRequests.describe(admin).leaderId();
             TopicPartitionInfo info = admin.describeTopics(List.of(partition.topic()))
                     .allTopicNames()
                     .get()

@@ -17,7 +17,7 @@ public final class WireFaults {
     private final Map<Uuid, String> topicNamesById = new ConcurrentHashMap<>();
     private final Reporter reporter;
 
-    /** @param common receives the {@code wire-fault} events */
+    /** @param reporter receives the {@code wire-fault} events */
     public WireFaults(Reporter reporter) {
         this.reporter = reporter;
     }

@@ -189,8 +189,7 @@ record GradedRun(
 
     /**
      * A check in the event stream overrides a better verdict in verdict.json. It doesn't override a worse one, because
-     * a
-     * run can fail for other reasons. Without verdict.json, only a manual run has a verdict.
+     * a run can fail for other reasons. Without verdict.json, only a manual run has a verdict.
      */
     private static Optional<Result> chooseVerdict(
             Optional<Event> verdictJson, EventSummary events, boolean isManualRun) {

@@ -91,8 +91,8 @@ final class VerdictConsistencyCheck {
 
     /**
      * A run can fail without a failed check, because of a wrong answer, an unmet expectation or the student's program.
-     * Only a run with the
-     * built-in consumer group has a {@code processing} field, so any other run may have used the student's consumers.
+     * Only a run with the built-in consumer group has a {@code processing} field, so any other run may have used the
+     * student's consumers.
      */
     private boolean canExplainFailure(Result worstCheck) {
         boolean hasWrongAnswer = verdictJson.objects("answers").stream().anyMatch(answer -> answer.denies("right"));

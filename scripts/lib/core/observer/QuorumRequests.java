@@ -10,11 +10,11 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
- * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so {@link QuorumSample}
- * decides whether a response proves that there is an active controller.
+ * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
+ * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
  */
-public final class QuorumQuery {
-    private QuorumQuery() {}
+public final class QuorumRequests {
+    private QuorumRequests() {}
 
     /** Returns the request for one particular node. A broker forwards it to the active controller. */
     public static DescribeQuorumRequest.Builder request() {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Generates the table of docs/results/frameworks.md from the data file. */
 final class RelayTable {
     private static final Path PAGE = Path.of("docs/results/frameworks.md");
-    private static final String FIRST_HEADING = "| Framework | Its documentation |";
+    private static final String FIRST_HEADING = "| Framework |";
 
     /** Each column covers the faults whose titles start in one of these ways, and names the last of them. */
     private enum Column {
@@ -94,7 +94,7 @@ final class RelayTable {
                         .map(column -> " " + column.heading + " |")
                         .collect(Collectors.joining())
                 + " Safe settings | Runs |");
-        lines.add("|---".repeat(Column.values().length + 3) + "|--:|");
+        lines.add("|---".repeat(Column.values().length + 2) + "|--:|");
         relays.stream()
                 .filter(relay ->
                         !RelayResult.of(results, relay, Relay.Variant.DEFAULTS).isEmpty())
@@ -102,7 +102,9 @@ final class RelayTable {
                         .thenComparing(relay -> relay.text("title").toLowerCase(Locale.ROOT)))
                 .forEach(relay -> lines.add(row(relay, results)));
 
-        String table = "(?m)^" + FIRST_HEADING.replace("|", "\\|") + ".*\n(\\|.*\n)*";
+        // The page's table of examples has the same first heading, so the second one must match too.
+        String start = FIRST_HEADING + " " + Column.CRASH.heading + " |";
+        String table = "(?m)^" + start.replace("|", "\\|") + ".*\n(\\|.*\n)*";
         Files.writeString(
                 PAGE,
                 Files.readString(PAGE).replaceFirst(table, Matcher.quoteReplacement(String.join("\n", lines) + "\n")));
@@ -114,7 +116,6 @@ final class RelayTable {
         List<String> cells = new ArrayList<>();
         cells.add("[" + relay.text("title") + "](../../" + relay.text("source") + ") (" + relay.text("version") + ", "
                 + relay.text("language") + ")");
-        cells.add("[" + relay.text("promise") + "](" + relay.text("documentation") + ")");
         Stream.of(Column.values()).forEach(column -> cells.add(describe(column, defaults)));
         cells.add(describeSettings(relay, defaults, safe));
 

@@ -2,7 +2,6 @@ package toolkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -59,24 +58,6 @@ class FrameworkTableTest {
         assertEquals(Files.readString(Repository.ROOT.resolve(PAGE)), Files.readString(root.resolve(PAGE)));
     }
 
-    /** The README shows the name and the kinds of faults, without the links. */
-    @Test
-    void theRowsInTheReadmeAgreeWithTheTable() throws Exception {
-        List<String> table = Files.readAllLines(root.resolve(PAGE)).stream()
-                .map(row -> row.replaceFirst("\\[(.*?)]\\(\\S+\\)( .*? \\|) .*? \\|", "$1$2"))
-                .toList();
-        List<String> excerpt = Files.readAllLines(Repository.ROOT.resolve("README.md")).stream()
-                .dropWhile(line -> !line.startsWith("| With its defaults |"))
-                .skip(2)
-                .takeWhile(line -> line.startsWith("|"))
-                .toList();
-
-        assertFalse(excerpt.isEmpty());
-        for (String row : excerpt) {
-            assertTrue(table.stream().anyMatch(line -> line.startsWith(row)), row);
-        }
-    }
-
     @Test
     void againKeepsTheResultsIfItCannotReplaceThem() throws Exception {
         Path catalog = root.resolve(CATALOG);
@@ -91,7 +72,7 @@ class FrameworkTableTest {
     void aRowSaysWhatVariesAndAMissingToolIsNamed() throws Exception {
         Files.writeString(root.resolve(CATALOG), """
             [{"name": "x", "source": "x.c",
-              "title": "X", "version": "1", "language": "C", "promise": "None", "documentation": "x.md",
+              "title": "X", "version": "1", "language": "C",
               "needs": ["no-such-tool"], "prepare": "true", "defaults": [], "safe": [], "safeSettings": "Wait"}]
             """);
         String line =

@@ -18,7 +18,7 @@ jobs:
     runs-on: ${{ inputs.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # Some tests read earlier releases from the history.
       - uses: actions/setup-java@v5
@@ -30,7 +30,7 @@ jobs:
             17
       - name: Put the newer JDK where the tests look for it
         run: sudo mkdir -p /usr/lib/jvm && sudo ln -sfnT "${JAVA_HOME_25_X64:-$JAVA_HOME_25_ARM64}" /usr/lib/jvm/jdk-25
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: Run the tests as root, in a clone that root owns
         run: |
           sudo rm -rf "$RUNNER_TEMP/kraft-lab"

@@ -21,7 +21,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # Some tests read earlier releases from the history.
       - uses: actions/setup-java@v5
@@ -41,7 +41,7 @@ jobs:
     runs-on: windows-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -49,7 +49,7 @@ jobs:
       - run: choco install jbang --yes --no-progress
       - run: jbang catalog add --name kraft-lab jbang-catalog.json
       - run: jbang lab@kraft-lab --timeouts fast --records 100000 --out runs/windows
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: windows-run
@@ -62,7 +62,7 @@ jobs:
     env:
       KRAFT_LAB_TIMEOUTS: fast
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -77,7 +77,7 @@ jobs:
       - name: Show the logs of the containers
         if: failure()
         run: docker compose -f compose/compose.yaml --profile ui logs --tail 200
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: compose-run

@@ -33,15 +33,34 @@ import support.TestCluster;
 
 /**
  * Injects faults into a cluster with dedicated controllers and SASL authentication, and compares the first line that
- * health prints with the table in docs/guides/external-clusters.md. The tests share the cluster and depend on their
- * order.
+ * health prints with the samples in docs/guides/health.md and in this class. The tests share the cluster and depend on
+ * their order.
  */
 @Tag("shapes")
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HealthTest {
-    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/external-clusters.md");
+    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/health.md");
     private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
+
+    /** These rows continue the guide's table. Each has the fault, the first line of output and the exit code. */
+    private static final String FURTHER_SAMPLES = """
+        | None | The cluster is healthy. It has 7 partitions in 2 topics on 3 brokers. The quorum has 3 voters and can \
+        survive 1 voter failure. | 0 |
+        | A voter is down | Voter 13 is dead, so the quorum can't survive another voter failure. | 15 |
+        | A voter is paused | Voter 13 does not follow the active controller, so the quorum can't survive another \
+        voter failure. | 15 |
+        | Two brokers are down | 6 partitions are under min ISR, so writes with acks=all fail. Brokers 1, 2 are dead. \
+        | 15 |
+        | A broker has lost one of its disks | Broker 2 has an offline log directory. 6 partitions are at min ISR. | \
+        15 |
+        | `advertised.listeners` is wrong | Broker 2 advertises an address that cannot be reached from here. | 15 |
+        | A partition's only replica is down | 1 partition has no leader. Broker 3 is dead. 6 partitions are at min \
+        ISR. | 15 |
+        | The user lacks permissions | No problem was found in 7 partitions in 2 topics. Not checked: the quorum, the \
+        disks and any hidden topics (the principal needs DESCRIBE on the cluster); the settings for consumer groups \
+        and transactions (the principal needs DESCRIBE_CONFIGS on the cluster). | 14 |
+        """;
 
     private final Path dataDir = TestCluster.HOME.resolve("healthy");
     private final OwnCluster cluster = new OwnCluster(dataDir);
@@ -86,16 +105,16 @@ class HealthTest {
                 KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + dataDir));
     }
 
-    /** Waits until the first line and the exit code of health match the documented row for the fault. */
-    private TestCluster.Run awaitDocumentedOutput(String fault, String user, String... options) throws Exception {
-        String[] row = Files.readAllLines(DOCUMENTATION).stream()
+    /** Waits until the first line and the exit code of health match the sample for the fault. */
+    private TestCluster.Run awaitExpectedOutput(String fault, String user, String... options) throws Exception {
+        String[] row = Stream.concat(Files.readAllLines(DOCUMENTATION).stream(), FURTHER_SAMPLES.lines())
                 .filter(line -> line.startsWith("| " + fault))
                 .map(line -> line.split(" *\\| *"))
                 .findFirst()
                 .orElseThrow();
-        String documentedLine = row[2];
-        String documentedExitCode = row[3];
-        String expected = documentedExitCode + " " + documentedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
+        String expectedLine = row[2];
+        String expectedExitCode = row[3];
+        String expected = expectedExitCode + " " + expectedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
 
         AtomicReference<TestCluster.Run> lastRun = new AtomicReference<>();
         try {
@@ -113,15 +132,15 @@ class HealthTest {
     @Test
     @Order(1)
     void reportsHealthyClusterOnlyWithFullPermissions() throws Exception {
-        assertEquals(1, awaitDocumentedOutput("None", "client").out().lines().count());
-        awaitDocumentedOutput("The user lacks permissions", "consumer");
+        assertEquals(1, awaitExpectedOutput("None", "client").out().lines().count());
+        awaitExpectedOutput("The user lacks permissions", "consumer");
     }
 
     @Test
     @Order(2)
     void reportsDeadAndPausedVoters() throws Exception {
         kill("13");
-        awaitDocumentedOutput("A voter is down", "client");
+        awaitExpectedOutput("A voter is down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=12")).code());
@@ -132,7 +151,7 @@ class HealthTest {
         restore("13");
 
         kill("13", "--mode=pause");
-        awaitDocumentedOutput("A voter is paused", "client");
+        awaitExpectedOutput("A voter is paused", "client");
         restore("13");
     }
 
@@ -140,17 +159,17 @@ class HealthTest {
     @Order(3)
     void reportsDeadBrokersAndUnsafeRestart() throws Exception {
         kill("2", "--mode=stop");
-        String output = awaitDocumentedOutput("One broker is down", "client").out();
+        String output = awaitExpectedOutput("One broker is down", "client").out();
         assertTrue(output.contains("start node 2") && output.endsWith("\n1 partition is healthy.\n"), output);
 
-        awaitDocumentedOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
+        awaitExpectedOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
 
         TestCluster.Run run = TestCluster.run(Health::run, asUser("client", "--json"));
         Map<String, Object> event = run.events().get(0);
         assertEquals(6, ((List<?>) event.get("partitionFaults")).size(), run.toString());
 
         kill("1");
-        awaitDocumentedOutput("Two brokers are down", "client");
+        awaitExpectedOutput("Two brokers are down", "client");
     }
 
     /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
@@ -159,10 +178,10 @@ class HealthTest {
     void reportsOfflineLogDirectory() throws Exception {
         Path disk = addLogDir();
         restore("1", "2");
-        awaitDocumentedOutput("None", "client");
+        awaitExpectedOutput("None", "client");
 
         Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
-        String output = awaitDocumentedOutput("A broker has lost one of its disks", "client")
+        String output = awaitExpectedOutput("A broker has lost one of its disks", "client")
                 .out();
         assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
 
@@ -200,7 +219,7 @@ class HealthTest {
     void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {
         editBroker2Config("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
         restore("2", "--no-wait");
-        awaitDocumentedOutput("`advertised.listeners` is wrong", "client");
+        awaitExpectedOutput("`advertised.listeners` is wrong", "client");
 
         kill("2", "--mode=stop");
         editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + cluster.clientPort(2));
@@ -211,19 +230,19 @@ class HealthTest {
     @Order(6)
     void reportsLeaderlessPartitionAsMostSevere() throws Exception {
         kill("3");
-        String output = awaitDocumentedOutput("A partition's only replica is down", "client")
+        String output = awaitExpectedOutput("A partition's only replica is down", "client")
                 .out();
         assertTrue(output.contains("\naudit   0 "), output);
 
         restore("3");
-        awaitDocumentedOutput("None", "client");
+        awaitExpectedOutput("None", "client");
     }
 
     @Test
     @Order(7)
     void namesControllersToStartWhenQuorumIsLost() throws Exception {
         kill("12", "13");
-        awaitDocumentedOutput("Two of three voters are down", "client");
+        awaitExpectedOutput("Two of three voters are down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=1")).code());

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e0b63615
+// The formatter notices an edit by this checksum: fd253fd7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -726,8 +726,8 @@ public class CreateTopic implements Callable<Integer> {
             throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
         }
         if (inspects) {
-            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
-                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
+            String advice = "Instead of --describe and --list, run './jbang watch-leaders --once', which lists each"
+                + " partition's leader, replicas and ISR. For a topic's settings, use Apache Kafka's kafka-topics.sh.";
             throw new Exit(USAGE, scope + advice);
         }
 
@@ -2742,7 +2742,7 @@ public class CreateTopic implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.5.0";
+        public static final String VERSION = "0.6.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 52ac4cf8
+// The formatter notices an edit by this checksum: 2002afe8
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4230,7 +4230,9 @@ public class KillNode implements Callable<Integer> {
         public enum Scope {
             /** The nodes are asked only if the quorum is late. */
             QUORUM,
-            ALL_NODES
+            ALL_NODES,
+            /** No controller's port is contacted, as if a firewall hid them all. */
+            BROKERS
         }
 
         public final Contact contact;
@@ -4339,7 +4341,7 @@ public class KillNode implements Callable<Integer> {
         public ClusterState poll(long waitMs) throws InterruptedException {
             ClusterState state = judge();
             boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
-            if (isLate) {
+            if (isLate && scope == Scope.QUORUM) {
                 scope = Scope.ALL_NODES;
             }
 
@@ -4348,7 +4350,7 @@ public class KillNode implements Callable<Integer> {
             if (isLate || (scope == Scope.ALL_NODES && hasDedicated && votersAskedMs < 0)) {
                 askForVoters(state);
             }
-            if (scope == Scope.ALL_NODES) {
+            if (scope != Scope.QUORUM) {
                 askNodes(state, isLate);
             }
             askQuorum(state);
@@ -4397,7 +4399,7 @@ public class KillNode implements Callable<Integer> {
         /** A controller may reject the credentials for the brokers, so it gets a request only to explain a failure. */
         private void askNodes(ClusterState state, boolean isLate) {
             state.brokers().forEach(broker -> askNode(Route.toBroker(Purpose.PORT, broker), this::describeNode));
-            for (Node voter : state.voters()) {
+            for (Node voter : scope == Scope.BROKERS ? List.<Node>of() : state.voters()) {
                 PortState latest = seen.latestReaction(voter.id());
                 boolean isLeftAlone = (latest == PortState.OPEN || latest == PortState.REJECTS)
                         && !isLate
@@ -4500,7 +4502,7 @@ public class KillNode implements Callable<Integer> {
                 throws NodeClient.Failure, InterruptedException {
             Set<Errors> errors;
             try {
-                var response = (DescribeQuorumResponse) client.send(QuorumQuery.request(), timeoutMs);
+                var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
                 errors = response.errorCounts().keySet();
                 if (Set.of(Errors.NONE).containsAll(errors)) {
                     QuorumSample sample = QuorumSample.of(response.data());
@@ -4585,7 +4587,7 @@ public class KillNode implements Callable<Integer> {
 
         private void start(Route route, NodeLine.Request request, Function<PortState, Runnable> onFailure) {
             NodeLine line = lineOf(route);
-            if (line.isFree()) {
+            if (line.isFree() && !(route.isController && scope == Scope.BROKERS)) {
                 round.add(line.start(request, onFailure).thenAccept(results::add));
             }
         }
@@ -6470,7 +6472,7 @@ public class KillNode implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.5.0";
+        public static final String VERSION = "0.6.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
@@ -6784,11 +6786,10 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so {@link
-     * QuorumSample}
-     * decides whether a response proves that there is an active controller.
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
+     * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
-    public static final class QuorumQuery {
+    public static final class QuorumRequests {
         /** Returns the request for one particular node. A broker forwards it to the active controller. */
         public static DescribeQuorumRequest.Builder request() {
             return new DescribeQuorumRequest.Builder(

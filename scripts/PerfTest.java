@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: dd1760e4
+// The formatter notices an edit by this checksum: fb97ae04
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -4730,7 +4730,7 @@ public class PerfTest implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.5.0";
+        public static final String VERSION = "0.6.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
@@ -4899,11 +4899,10 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /**
-     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so {@link
-     * QuorumSample}
-     * decides whether a response proves that there is an active controller.
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
+     * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
-    public static final class QuorumQuery {
+    public static final class QuorumRequests {
         /** Asks through any broker, with the admin client's own timeout. */
         public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
             return describe(admin, null);
@@ -5647,13 +5646,11 @@ public class PerfTest implements Callable<Integer> {
 
         /**
          * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
-         * responds
-         * for some seconds. That only delays one hint, so this doesn't judge the voters' fetch times as the observer
-         * does.
+         * responds for some seconds. That only delays one hint, so the voters' fetch times aren't judged here.
          */
         private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
             try {
-                return QuorumQuery.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
+                return QuorumRequests.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
                                 .leaderId()
                         < 0;
             } catch (ExecutionException e) {

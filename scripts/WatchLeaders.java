@@ -15,7 +15,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.cluster.leaders.LeaderListing;
 import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.cluster.leaders.ListingReport;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 
@@ -31,7 +33,7 @@ import scripts.lib.core.cli.StandardStream;
  */
 @Command(
         name = "watch-leaders",
-        header = {"./jbang watch-leaders", "./jbang watch-leaders --topic critical_data --events events.jsonl"},
+        header = {"./jbang watch-leaders --once --topic critical_data", "./jbang watch-leaders --events events.jsonl"},
         description = "Reports every change to the active controller, the partition leaders and the ISRs until you"
                 + " press Ctrl-C. Each change is detected within about 10 ms. If you save the changes with --events,"
                 + " the outages command can use them to split each outage into phases.")
@@ -45,6 +47,12 @@ public class WatchLeaders implements Callable<Integer> {
 
     @Option(names = "--internal", description = "Also watch Kafka's internal topics.")
     boolean internal;
+
+    @Option(
+            names = "--once",
+            description = "List each partition's leader, replicas and ISR, and exit. This asks only brokers, and warns"
+                    + " if their metadata is frozen or may be.")
+    boolean once;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -61,6 +69,9 @@ public class WatchLeaders implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (once) {
+            return new ListingReport(LeaderListing.read(common.clients(), topics, internal), common).print();
+        }
         return new LeaderWatch(common, common, topics, internal).watch() ? 0 : 130;
     }
 }

@@ -39,7 +39,7 @@
 //SOURCES ../lib/core/kafka/QuorumStatus.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java

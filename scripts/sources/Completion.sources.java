@@ -12,6 +12,7 @@
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
 //SOURCES FindMaxRate.sources.java
+//SOURCES WatchLeaders.sources.java
 //SOURCES ConsumerPerf.sources.java
 //FILES completion.bash=../lib/core/cli/completion/completion.bash
 //FILES completion.fish=../lib/core/cli/completion/completion.fish

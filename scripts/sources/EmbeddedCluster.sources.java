@@ -18,5 +18,5 @@
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/os/PortOwner.java

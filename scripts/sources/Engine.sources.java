@@ -3,7 +3,6 @@
 //SOURCES Outage.sources.java
 //SOURCES ProbeCluster.sources.java
 //SOURCES Watcher.sources.java
-//SOURCES WatchLeaders.sources.java
 //FILES engine-messages.properties=../lib/experiments/engine/engine-messages.properties
 //FILES engine-messages_ru.properties=../lib/experiments/engine/engine-messages_ru.properties
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
@@ -39,12 +38,19 @@
 //SOURCES ../lib/cluster/embedded/ClusterSettings.java
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
+//SOURCES ../lib/cluster/leaders/LeaderLink.java
+//SOURCES ../lib/cluster/leaders/LeaderView.java
+//SOURCES ../lib/cluster/leaders/LeaderWatch.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
 //SOURCES ../lib/cluster/runtime/SnapshotHistory.java
+//SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
+//SOURCES ../lib/core/connection/NetworkClients.java
+//SOURCES ../lib/core/events/ControllerEvent.java
+//SOURCES ../lib/core/events/LeaderEvent.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java

@@ -51,7 +51,7 @@
 //SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/options/cluster/NodesFolder.java
 //SOURCES ../lib/steps/findcontroller/ControllerResult.java

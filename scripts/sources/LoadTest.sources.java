@@ -28,7 +28,7 @@
 //SOURCES ../lib/core/kafka/PartitionReplicas.java
 //SOURCES ../lib/core/kafka/PartitionState.java
 //SOURCES ../lib/core/kafka/PortState.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java

@@ -13,4 +13,4 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/connection/RoundTrip.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/observer/QuorumRequests.java

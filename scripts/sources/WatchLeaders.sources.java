@@ -1,11 +1,24 @@
 // Generated for scripts/WatchLeaders.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
+//SOURCES ../lib/cluster/leaders/BrokerMetadata.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
+//SOURCES ../lib/cluster/leaders/LeaderListing.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java
+//SOURCES ../lib/cluster/leaders/ListingReport.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
+//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/connection/NetworkClients.java
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/ControllerEvent.java
+//SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/LeaderEvent.java
-//SOURCES ../lib/core/observer/QuorumQuery.java
+//SOURCES ../lib/core/kafka/ClusterJudge.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java
+//SOURCES ../lib/core/kafka/ClusterState.java
+//SOURCES ../lib/core/kafka/Observations.java
+//SOURCES ../lib/core/kafka/QuorumSample.java
+//SOURCES ../lib/core/kafka/QuorumStatus.java
+//SOURCES ../lib/core/observer/ClusterObserver.java
+//SOURCES ../lib/core/observer/NodeLine.java
+//SOURCES ../lib/core/observer/QuorumRequests.java

@@ -20,7 +20,7 @@ jobs:
         ports: [5432]
         options: --health-cmd "pg_isready -h 127.0.0.1" --health-interval 2s --health-retries 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       # The cache holds Maven's downloads and kraft-lab.jar. Its key is a hash of pom.xml, which pins the version.
       - uses: actions/setup-java@v5
         with:
@@ -33,7 +33,7 @@ jobs:
           PGHOST: 127.0.0.1
           PGPORT: ${{ job.services.postgres.ports['5432'] }}
           PGDATABASE: postgres
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: crash-test

@@ -2,7 +2,6 @@
 
 package scripts.lib.checks.replicas;
 
-import scripts.lib.core.kafka.PortState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import org.apache.kafka.common.Node;
@@ -12,6 +11,7 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.kafka.PortState;
 
 /** A broker that serves its own replicas. After one failure, it isn't asked for any further replica. */
 final class ReplicaBroker implements AutoCloseable {

@@ -1,7 +1,10 @@
 package scripts.lib.core.cli;
 
 import java.util.*;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 
 /** A table in plain text: each column as wide as its longest cell, two spaces between columns. */
@@ -53,12 +56,15 @@ public final class TextTable {
 
     /** @param isLeft selects the columns that are aligned to the left */
     public static String of(List<List<String>> rows, IntPredicate isLeft) {
+        // A column's format depends on every row, so it is worked out only once.
+        Map<Integer, String> formats = new HashMap<>();
+        IntFunction<String> formatOf = column -> "%" + (isLeft.test(column) ? "-" : "") + width(rows, column) + "s  ";
+
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int column = 0; column < row.size(); column++) {
-                String alignment = isLeft.test(column) ? "-" : "";
-                String format = "%" + alignment + width(rows, column) + "s  ";
+                String format = formats.computeIfAbsent(column, formatOf::apply);
                 line.append(String.format(Locale.ROOT, format, row.get(column)));
             }
             text.append(line.toString().stripTrailing()).append('\n');

@@ -46,7 +46,9 @@ public final class ClusterObserver implements AutoCloseable {
     public enum Scope {
         /** The nodes are asked only if the quorum is late. */
         QUORUM,
-        ALL_NODES
+        ALL_NODES,
+        /** No controller's port is contacted, as if a firewall hid them all. */
+        BROKERS
     }
 
     public final Contact contact;
@@ -160,7 +162,7 @@ public final class ClusterObserver implements AutoCloseable {
     public ClusterState poll(long waitMs) throws InterruptedException {
         ClusterState state = judge();
         boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
-        if (isLate) {
+        if (isLate && scope == Scope.QUORUM) {
             scope = Scope.ALL_NODES;
         }
 
@@ -169,7 +171,7 @@ public final class ClusterObserver implements AutoCloseable {
         if (isLate || (scope == Scope.ALL_NODES && hasDedicated && votersAskedMs < 0)) {
             askForVoters(state);
         }
-        if (scope == Scope.ALL_NODES) {
+        if (scope != Scope.QUORUM) {
             askNodes(state, isLate);
         }
         askQuorum(state);
@@ -217,7 +219,7 @@ public final class ClusterObserver implements AutoCloseable {
     /** A controller may reject the credentials for the brokers, so it gets a request only to explain a failure. */
     private void askNodes(ClusterState state, boolean isLate) {
         state.brokers().forEach(broker -> askNode(Route.toBroker(Purpose.PORT, broker), this::describeNode));
-        for (Node voter : state.voters()) {
+        for (Node voter : scope == Scope.BROKERS ? List.<Node>of() : state.voters()) {
             PortState latest = seen.latestReaction(voter.id());
             boolean isLeftAlone = (latest == PortState.OPEN || latest == PortState.REJECTS)
                     && !isLate
@@ -397,7 +399,7 @@ public final class ClusterObserver implements AutoCloseable {
 
     private void start(Route route, NodeLine.Request request, Function<PortState, Runnable> onFailure) {
         NodeLine line = lineOf(route);
-        if (line.isFree()) {
+        if (line.isFree() && !(route.isController && scope == Scope.BROKERS)) {
             round.add(line.start(request, onFailure).thenAccept(results::add));
         }
     }

@@ -177,8 +177,8 @@ public class CreateTopicCommand implements Callable<Integer> {
             throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
         }
         if (inspects) {
-            String advice = "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run"
-                    + " './jbang watch-isr --once' to count the in-sync replicas and see which are missing.";
+            String advice = "Instead of --describe and --list, run './jbang watch-leaders --once', which lists each"
+                + " partition's leader, replicas and ISR. For a topic's settings, use Apache Kafka's kafka-topics.sh.";
             throw new Exit(USAGE, scope + advice);
         }
 

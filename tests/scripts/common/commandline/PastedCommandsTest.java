@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CreateTopic;
@@ -42,8 +43,8 @@ class PastedCommandsTest {
     @Test
     void invalidOptionsAreExplainedBeforeAnyTopicIsCreated() throws Exception {
         Map<String, String> explanations = Map.of(
-                "--describe --topic t", "For --describe and --list, use Apache Kafka's kafka-topics.sh.",
-                "--list", "For --describe and --list",
+                "--describe --topic t", "./jbang watch-leaders",
+                "--list", "./jbang watch-leaders",
                 "--delete --topic t", "For --delete and --alter, use Apache Kafka's kafka-topics.sh.",
                 "--alter --topic t --partitions 9", "For --delete and --alter",
                 "--replica-assignment 1:2,", "is not a replica assignment",
@@ -59,6 +60,7 @@ class PastedCommandsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void dockerHostNamesAreExplainedIfTheLabIsRunning() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {

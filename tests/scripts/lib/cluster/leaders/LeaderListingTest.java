@@ -1,0 +1,128 @@
+package scripts.lib.cluster.leaders;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import scripts.WatchLeaders;
+import support.PlantedBrokers;
+import support.TestCluster;
+import toolkit.EventSchema;
+
+/** Runs {@code watch-leaders --once} against mock brokers. NotebookTest runs it on a real cluster without a quorum. */
+class LeaderListingTest {
+    private PlantedBrokers brokers;
+
+    @BeforeEach
+    void start() throws Exception {
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+        brokers.isMetadataAdvancing = true;
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        brokers.close();
+    }
+
+    private TestCluster.Run list(String... options) {
+        Stream<String> arguments = Stream.concat(Stream.of("--once", "-b", brokers.address()), Stream.of(options));
+        return TestCluster.run(WatchLeaders::run, arguments.toArray(String[]::new));
+    }
+
+    private List<Object> freshness() throws Exception {
+        return list("--json").exits(0).events().stream()
+                .map(event -> event.get("metadata"))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void listsEveryPartitionWithItsReplicasInKafkasOrder() {
+        brokers.replicas = List.of(3, 1, 2);
+        brokers.isr = List.of(2, 1);
+
+        TestCluster.Run run = list().exits(0);
+
+        assertEquals("""
+            TOPIC  PARTITION  LEADER  REPLICAS  ISR
+            t      0          1       3,1,2     2,1
+            t      1          2       3,1,2     2,1
+            t      2          2       3,1,2     2,1
+            """, run.out());
+        assertEquals("", run.err());
+    }
+
+    @Test
+    void printsOnlyEventsAsJson() throws Exception {
+        brokers.isThirdDown = true;
+
+        List<Map<String, Object>> events = list("--json").exits(0).events();
+
+        for (Map<String, Object> event : events) {
+            EventSchema.validate(event);
+            assertEquals(
+                    List.of("partition", "current", List.of(1, 2, 3)),
+                    List.of(event.get("type"), event.get("metadata"), event.get("replicas")));
+        }
+        assertEquals(
+                List.of(1, 2, -1),
+                events.stream().map(event -> event.get("leader")).toList());
+    }
+
+    @Test
+    void listsTheOtherTopicsIfOneIsMissing() {
+        TestCluster.Run run = list("--topic", "t,typo").exits(1);
+
+        assertEquals(4, run.out().lines().count(), run.out());
+        assertTrue(run.err().contains("typo"), run.err());
+    }
+
+    @Test
+    void aRespondingQuorumDoesNotProveThatABrokerFollowsIt() {
+        brokers.isMetadataAdvancing = false;
+
+        TestCluster.Run run = list().exits(0);
+
+        assertEquals(4, run.out().lines().count(), run.out());
+        assertTrue(run.err().contains("may be frozen"), run.err());
+    }
+
+    @Test
+    void doesNotTrustABrokerThatIsCatchingUp() throws Exception {
+        brokers.fenced = Set.of(1, 2, 3);
+
+        assertEquals(List.of("maybe-frozen"), freshness());
+    }
+
+    @Test
+    void needsNoPermissionToDescribeTheQuorum() throws Exception {
+        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+
+        assertEquals(List.of("current"), freshness());
+    }
+
+    @Test
+    void neverConnectsToAControllerPort() throws Exception {
+        try (ServerSocket controller = new ServerSocket(0, 5, InetAddress.getByName("localhost"))) {
+            brokers.isMetadataAdvancing = false;
+            brokers.voters = List.of(2, 3);
+            brokers.controllerPorts.put(3, controller.getLocalPort());
+
+            list().exits(0);
+
+            controller.setSoTimeout(1);
+            assertThrows(SocketTimeoutException.class, controller::accept);
+        }
+    }
+}

@@ -3,6 +3,7 @@ package toolkit;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
@@ -18,8 +19,7 @@ import support.TestCluster;
 import support.TestOrder;
 
 /**
- * Follows docs/guides/tutorial.md by hand: runs all its commands in order in one bash, which stops at the first
- * failure.
+ * Runs all commands of the tutorial and of its exercise in order in one bash, which stops at the first failure.
  */
 @Tag("shell")
 @Tag("nightly")
@@ -31,6 +31,7 @@ public class NotebookTest {
             "http://127.0.0.1:",
             "48 of 48",
             "exit code 11",
+            "The metadata is frozen",
             "PASS: ",
             "Stopped 3 nodes.");
 
@@ -82,7 +83,7 @@ public class NotebookTest {
      * @param expected what has to be printed
      */
     public static void run(Path folder, UnaryOperator<String> change, List<String> expected) throws Exception {
-        String text = Files.readString(Repository.ROOT.resolve("docs/guides/tutorial.md"));
+        String text = tutorialWithExercise();
         StringBuilder commands = new StringBuilder();
         for (Matcher block = Pattern.compile("(?ms)^```bash\n(.*?)^```").matcher(text); block.find(); )
             commands.append(shortened(block.group(1)));
@@ -133,6 +134,20 @@ public class NotebookTest {
                 "the naive producer ran while the leader was paused");
     }
 
+    /** Inserts each section of the exercise before the step that it names. */
+    private static String tutorialWithExercise() throws IOException {
+        String tutorial = Files.readString(Repository.ROOT.resolve("docs/guides/tutorial.md"));
+        String[] sections = Files.readString(Repository.ROOT.resolve("docs/guides/exercise.md"))
+                .split("(?m)^## Before step ");
+
+        for (String section : List.of(sections).subList(1, sections.length)) {
+            String heading = "\n## " + section.lines().findFirst().orElseThrow() + ". ";
+            assertTrue(tutorial.contains(heading), "The tutorial lacks the step" + heading);
+            tutorial = tutorial.replace(heading, "\n" + section + heading);
+        }
+        return tutorial;
+    }
+
     /** Returns the longest time between two acknowledgements of a ledger, in seconds. */
     private static double longestSilence(Path ledger) throws Exception {
         double[] at = Files.readAllLines(ledger).stream()
@@ -164,7 +179,7 @@ public class NotebookTest {
         try {
             List<String> lines = Files.readAllLines(output.toPath());
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
-        } catch (java.io.IOException e) {
+        } catch (IOException e) {
             return e.toString();
         }
     }

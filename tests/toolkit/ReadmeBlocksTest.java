@@ -55,16 +55,18 @@ class ReadmeBlocksTest {
         assumeTrue(Terminal.has("setsid"), "setsid isn't installed.");
         Path jbangJar = JBangJar.find();
         List<String> blocks = blocksBeforeCrashTest();
-        assertEquals(3, blocks.size(), "This test must run every block: " + blocks);
+        assertEquals(4, blocks.size(), "This test must run every block: " + blocks);
 
         TestCluster.down(); // The README's commands must work on the ports that a new user gets.
         Files.createDirectories(clone);
         Examples.run("cp", "-R", "jbang", "jbang-catalog.json", "scripts", "compose", clone.toString());
         try {
-            checkTheLab(blocks.get(0));
+            // The launcher's block comes first, because it must work without an installed JBang.
+            checkTheLab(blocks.get(1));
             installJBang(jbangJar);
-            paste(blocks.get(1));
-            checkTheLabByHand(blocks.get(2));
+            checkThePipeline(blocks.get(0));
+            paste(blocks.get(2));
+            checkTheLabByHand(blocks.get(3));
         } finally {
             for (ProcessHandle node : TestCluster.processesOf(home)) {
                 node.destroyForcibly();
@@ -82,6 +84,13 @@ class ReadmeBlocksTest {
 
         assertTrue(lab.out().contains("\nPASS: "), lab.toString());
         assertTrue(Files.isDirectory(clone.resolve("runs")), lab.toString());
+    }
+
+    private void checkThePipeline(String block) throws Exception {
+        TestCluster.Run run = paste(block);
+
+        assertTrue(run.out().matches("(?s).*kafka0\\d killed.*"), run.toString());
+        assertEquals(List.of(), TestCluster.processesOf(home));
     }
 
     private void checkTheLabByHand(String block) throws Exception {

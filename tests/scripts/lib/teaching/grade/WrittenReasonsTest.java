@@ -42,9 +42,11 @@ class WrittenReasonsTest {
                 .toList();
     }
 
-    @Test
-    void separatesReasonsFromTheLabsExplanations() throws Exception {
-        String markdown = template("tutorial.md");
+    /** In that release, students wrote into a copy of the tutorial, in which an explanation follows each prompt. */
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/guides/exercise.md", "tests/released/2b2f54e/reasons.md"})
+    void separatesReasonsFromTheLabsExplanations(String page) throws Exception {
+        String markdown = Files.readString(Repository.ROOT.resolve(page));
         String filled = markdown.replaceFirst("Your reason:\n", "Your reason: First line.\n> Second line.\n")
                 .replaceFirst("Your reason:\n", "Your reason:\n\nA paragraph.\n")
                 .replace("\n", "\r\n");
@@ -111,7 +113,7 @@ class WrittenReasonsTest {
         String reason = "Your reason: <script>alert(1)</script> & $STYLE";
         Files.writeString(
                 run.resolve("reasons.md"),
-                template("tutorial.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
+                template("exercise.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
         Files.writeString(run.resolve("unused.ipynb"), template("lab.ipynb"));
 
         String html = new GradePage(Graded.read(List.of(run)), Grades.messages("en")).html();

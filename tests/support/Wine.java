@@ -70,7 +70,7 @@ public final class Wine implements AutoCloseable {
         assumeTrue(hasWine, "the tests on Windows need Wine");
         assumeTrue(
                 Files.exists(JDK.resolve("bin/java.exe")),
-                "the tests on Windows need a Windows JDK, as described in docs/developing.md");
+                "the tests on Windows need a Windows JDK, as described in tests/README.md");
 
         prefix = Files.createTempDirectory("kraft-lab-wine");
         workDirectory = Files.createDirectories(prefix.resolve("drive_c/my lab"));

@@ -35,14 +35,15 @@ public class DocumentsTest {
     private static final Path REPO = Repository.ROOT;
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
 
-    /** Returns the README and all Markdown pages under docs/ and examples/. */
+    /** Returns the READMEs and all Markdown pages under docs/ and examples/. */
     static List<String> documents() throws IOException {
         return files().stream().filter(name -> name.endsWith(".md")).toList();
     }
 
     /** Skips symbolic links, which only keep old paths working, and the dependencies and builds of the examples. */
     private static List<String> files() throws IOException {
-        List<String> names = new ArrayList<>(List.of("README.md"));
+        List<String> names = new ArrayList<>(List.of(
+                "README.md", "scripts/README.md", "scripts/lib/README.md", "tests/README.md", "bench/README.md"));
         for (String directory : List.of("docs", "examples")) {
             try (Stream<Path> files = Files.walk(REPO.resolve(directory))) {
                 files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
@@ -160,18 +161,16 @@ public class DocumentsTest {
     }
 
     @Test
-    void readmeTableLinksEveryPage() throws Exception {
-        Set<String> linked = withoutCode(read("README.md"))
-                .lines()
-                .filter(line -> line.startsWith("|"))
-                .flatMap(row -> LINK.matcher(row).results())
+    void readmeLinksEveryPage() throws Exception {
+        Set<String> linked = LINK.matcher(withoutCode(read("README.md")))
+                .results()
                 .map(link -> link.group(1).replaceFirst("#.*", ""))
                 .collect(Collectors.toSet());
 
         List<String> missing = documents().stream()
                 .filter(name -> name.startsWith("docs/") && !linked.contains(name))
                 .toList();
-        assertEquals(List.of(), missing, "The table in README.md must link these pages.");
+        assertEquals(List.of(), missing, "README.md must link these pages.");
     }
 
     @Test

@@ -3,7 +3,7 @@ package scripts.lib.faults.model;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.cli.OperatingSystem;
 
-/** A fault that only {@link NewFaultTest} knows. It is the example for "Add a fault" in docs/developing.md. */
+/** A fault that only {@link NewFaultTest} knows. It is the example for "Add a fault" in scripts/lib/README.md. */
 final class HangFault extends NodeFault {
     HangFault() {
         super("hang", Effect.UNRESPONSIVE, Need.EMBEDDED_NODES, Need.NODE_SIGNALS);

@@ -136,6 +136,7 @@ class CompletionTest {
         assertEquals(expected, bash(Map.of(), asked.toString()));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

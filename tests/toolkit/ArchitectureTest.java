@@ -130,7 +130,7 @@ class ArchitectureTest {
     /** The last word is also the name of a field, and one of the states that health reports. */
     @Test
     void onlyOnePackageKnowsTheWordsOfTheVerdicts() throws IOException {
-        Pattern word = Pattern.compile("(?<!(?:with|list|texts|getOrDefault)\\()\"(pass|fail|incomplete)\"");
+        Pattern word = Pattern.compile("\"(?<!(?:with|list|texts|getOrDefault)\\(\")(pass|fail|incomplete)\"");
         BiPredicate<Path, MatchResult> isOutside =
                 (file, match) -> !packageOf(file).equals("verdict") && !file.endsWith("HealthEvent.java");
 

@@ -318,6 +318,7 @@ public class ScreenTest {
 
     // ---- Tables ----
 
+    @Tag("slow")
     @Test
     void aTableThatIsTooWideIsTurned() throws Exception {
         Path events = PlantedRun.controllerKilled().write(TestCluster.HOME.resolve("screen"));
@@ -335,6 +336,7 @@ public class ScreenTest {
     // ---- lab ----
 
     /** What is drawn at its end is the same when no cluster can be started. */
+    @Tag("slow")
     @Test
     void aLabThatEndsLeavesNothingOfItsViewBehind() throws Exception {
         Path dataDir = TestCluster.HOME.resolve("unreadable");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class SecretOptionsTest {
         assertEquals(exempt, uncovered, "Add a sample for the option's label, or exempt the option with a reason.");
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @MethodSource("covered")
     void noOutputContainsThePassword(Place place, @TempDir Path directory) throws Exception {

@@ -4,12 +4,14 @@ import com.sun.source.tree.*;
 import com.sun.source.util.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.HashMap;
 import java.util.stream.*;
 import javax.tools.*;
 
 /** What a Java source looks like, as its syntax tree and its lines show it. */
 class SourceForm {
     private static final int COLUMNS = 120;
+    private static final Map<Path, List<SourceForm>> PARSED = new HashMap<>();
 
     final Path file;
     final String text;
@@ -31,8 +33,15 @@ class SourceForm {
         names.removeAll(ownTypes);
     }
 
-    /** Parses all sources below a folder. */
-    static List<SourceForm> below(Path folder) throws Exception {
+    /** Parses all sources below a folder. Several tests ask for the same folder, so it is parsed only once. */
+    static synchronized List<SourceForm> below(Path folder) throws Exception {
+        if (!PARSED.containsKey(folder)) {
+            PARSED.put(folder, List.copyOf(parse(folder)));
+        }
+        return PARSED.get(folder);
+    }
+
+    private static List<SourceForm> parse(Path folder) throws Exception {
         List<Path> sources;
         try (Stream<Path> files = Files.walk(folder)) {
             sources = files.filter(file -> file.toString().endsWith(".java"))

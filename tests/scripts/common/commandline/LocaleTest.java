@@ -35,6 +35,7 @@ class LocaleTest {
     /** Languages with their own digits, or in which a capital i is another letter. */
     private static final Map<String, String> LANGUAGES = Map.of("ar", "EG", "tr", "TR");
 
+    @Tag("slow")
     @Test
     void whatIsFormattedNamesItsLocale() throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -140,6 +141,7 @@ class LocaleTest {
     }
 
     /** Runs the same scripts here and in children with other languages: help, and results computed from files. */
+    @Tag("slow")
     @Test
     void outputIsTheSameInEveryLanguage(@TempDir Path folder) throws Exception {
         Map<String, Process> children = new LinkedHashMap<>();

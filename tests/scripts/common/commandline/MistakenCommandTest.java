@@ -203,6 +203,7 @@ class MistakenCommandTest {
                         .toList());
     }
 
+    @Tag("slow")
     @Test
     void aKillCommandWithoutAnEffectIsNoticed() {
         assertSays(

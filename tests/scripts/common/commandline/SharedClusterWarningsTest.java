@@ -11,6 +11,7 @@ import java.util.Properties;
 import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CreateTopic;
@@ -43,6 +44,7 @@ class SharedClusterWarningsTest {
         return TestCluster.run(KillNode::run, TestCluster.with(args, "-b", brokers.address()));
     }
 
+    @Tag("slow")
     @Test
     void warnsAboutBlockedTopicsBeforeKillingNode() {
         assertFalse(kill("3", "--kill-command", "true").err().contains("stop"), "two in-sync replicas are enough");

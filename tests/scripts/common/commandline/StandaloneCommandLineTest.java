@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -309,6 +310,7 @@ class StandaloneCommandLineTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "create-topic new --partitions 3, topic",

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.Guess;
@@ -25,6 +26,7 @@ class StepScreensTest {
     @TempDir
     Path directory;
 
+    @Tag("slow")
     @Test
     void guessConfirmsEachGuess() throws Exception {
         String events = "--events=" + directory.resolve("events.jsonl");
@@ -41,6 +43,7 @@ class StepScreensTest {
         assertEquals("EXIT 0", screen(" 2>&1 | cat", Guess.class, args));
     }
 
+    @Tag("slow")
     @Test
     void longErrorsAreWrappedBetweenWords() throws Exception {
         String[] args = {"--runtime", "embedded", "--data-dir", directory.toString()};
@@ -60,6 +63,7 @@ class StepScreensTest {
         assertTrue(text.matches("The exactly-once and copy modes require .*\\n  \\S.*\\nEXIT 2"), text);
     }
 
+    @Tag("slow")
     @Test
     void outagesStartsWithBars() throws Exception {
         String events = PlantedRun.controllerKilled().write(directory).toString();
@@ -75,6 +79,7 @@ class StepScreensTest {
         assertTrue(screen("", Outages.class, events, "--long").contains("\nFAULT "));
     }
 
+    @Tag("slow")
     @Test
     void labNumbersItsStepsAndEndsWithItsSummary() throws Exception {
         String text = screen("", Lab.class, argumentsOfFailingLab());

@@ -184,6 +184,7 @@ public class ReachTest {
                 .toList();
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @MethodSource("asking")
     void whatCannotBeTalkedToIsExit10WithTheReason(ContractTest.Alias script, @TempDir Path folder) throws Exception {
@@ -207,6 +208,7 @@ public class ReachTest {
             }
     }
 
+    @Tag("slow")
     @Test
     void silenceIsLookedIntoBeforeItIsCalledALostQuorum() throws Exception {
         for (Kind kind : Kind.values())
@@ -218,6 +220,7 @@ public class ReachTest {
             }
     }
 
+    @Tag("slow")
     @Test
     void aListenerThatHangsUpLateIsNotTakenForOneWithoutALogin() throws Exception {
         try (Planted login = new Planted(Kind.SASL)) {
@@ -255,6 +258,7 @@ public class ReachTest {
         assertTrue(run.err().contains("'localhost:99999' is not a broker address"), run.err());
     }
 
+    @Tag("slow")
     @Test
     void oneAddressThatCanBeTalkedToIsEnough() throws Exception {
         try (Planted mute = new Planted(Kind.MUTE);

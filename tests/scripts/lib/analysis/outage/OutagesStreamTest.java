@@ -52,6 +52,7 @@ class OutagesStreamTest extends OutageEvents {
     }
 
     /** Outages finds the same waits as the producer's own clock, whatever is sent and acknowledged when. */
+    @Tag("slow")
     @Test
     void waitsAreThoseThatTheProducerMeasures() throws Exception {
         int compared = 0;
@@ -261,6 +262,7 @@ class OutagesStreamTest extends OutageEvents {
     }
 
     /** An analysis that compared all pairs of acknowledgements would run into the timeout. */
+    @Tag("slow")
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void findsTheWorstGapAmongManyAcknowledgements() {

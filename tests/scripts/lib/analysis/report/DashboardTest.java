@@ -129,6 +129,7 @@ public class DashboardTest {
     }
 
     /** A lab counts as ended a minute after its last step, although no event says so. */
+    @Tag("slow")
     @Test
     void verdictAppearsWhenNoFurtherStepStarts() throws Exception {
         String liveHeadline = "data-now";

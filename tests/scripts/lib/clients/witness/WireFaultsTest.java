@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class WireFaultsTest {
         assertReceived(API_VERSIONS);
     }
 
+    @Tag("slow")
     @Test
     void aTopicRestrictsAFaultToTheRequestsThatIncludeIt() throws Exception {
         ActiveWireFault fault = inject("drop produce topic orders");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import support.TestCluster;
 @Timeout(60)
 class WitnessKillTest {
     /** The same command works again, because the port is free and the unfinished ledger is renamed. */
+    @Tag("slow")
     @Test
     void disconnectsClientAndKeepsLedgerAfterRestart(@TempDir Path directory) throws Exception {
         int port = WitnessProcess.freePort();

@@ -86,6 +86,7 @@ public class HomeTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aDeletionThatIsCutOffLeavesTheClusterOrNone() throws Exception {
         assertEquals("12 times\n", isolated(Deletions.class, temp.resolve("cluster")));
@@ -216,6 +217,7 @@ public class HomeTest {
         assertEquals("", isolated(FullDiskCut.class, temp.resolve("disk")));
     }
 
+    @Tag("slow")
     @Test
     void aFullDiskIsASentenceAndLeavesNoPartOfAFile() throws Exception {
         assertEquals("", isolated(FullDisk.class, temp.resolve("disk")));

@@ -39,6 +39,7 @@ class BrokenPipeDetectorTest {
     }
 
     /** The last two rows imitate a system without Perl whose tail isn't GNU's, and a system without any tool. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"text, perl", "json, perl", "text, tail", "json, test false", "json, ''"})
     void exitsWithItsReader(String format, String tools, @TempDir Path bin) throws Exception {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CreateTopic;
@@ -32,6 +33,7 @@ class InvocationTest {
         Files.writeString(temp.resolve("jbang/jbang-catalog.json"), "{\"catalogs\": {\"kraft-lab\": {}}}");
     }
 
+    @Tag("slow")
     @Test
     void suggestsTheCatalogOnlyIfItIsRegistered() throws Exception {
         Files.delete(temp.resolve("jbang/jbang-catalog.json"));
@@ -75,6 +77,7 @@ class InvocationTest {
         assertTrue(error.contains(paths + ", then jbang find-controller@kraft-lab."), error);
     }
 
+    @Tag("slow")
     @Test
     void errorsAndExamplesFollowTheWayTheScriptWasStarted() throws Exception {
         String error = createTopic(CATALOG, "--list");
@@ -95,6 +98,7 @@ class InvocationTest {
         assertTrue(error.contains("./jbang start-node"), error);
     }
 
+    @Tag("slow")
     @Test
     void pathsToTheManualWorkOutsideTheClone() throws Exception {
         String fromLauncher = run(Lab.class, LAUNCHER, temp, "--help");

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Secrets;
@@ -30,6 +31,7 @@ import scripts.lib.crashtest.run.Design.Shape;
  */
 class CrashTestSimulationTest {
     private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "300"));
+    private static final long QUICK_SEEDS = 20;
 
     private static final List<String> STEPS = List.of(
             "crash app with writes held",
@@ -75,9 +77,22 @@ class CrashTestSimulationTest {
     }
 
     @Test
+    void theFirstVerdictsMatchTheTruth(@TempDir Path directory) throws Exception {
+        checkSeeds(QUICK_SEEDS, directory);
+    }
+
+    @Tag("slow")
+    @Test
     void everyVerdictMatchesTheTruth(@TempDir Path directory) throws Exception {
+        Set<String> verdicts = checkSeeds(SEEDS, directory);
+
+        assertEquals(3 * Shape.values().length, verdicts.size(), "Each shape needs each verdict: " + verdicts);
+    }
+
+    /** Returns each combination of a shape and a verdict that has occurred. */
+    private static Set<String> checkSeeds(long count, Path directory) throws Exception {
         Set<String> verdicts = new TreeSet<>();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < count; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Design design = randomDesign(random);
             String steps = Stream.generate(() -> pick(random, STEPS))
@@ -95,7 +110,7 @@ class CrashTestSimulationTest {
                 throw new AssertionError("Seed " + seed + ", " + design + ", " + steps + ": " + e, e);
             }
         }
-        assertEquals(3 * Shape.values().length, verdicts.size(), "Each shape needs each verdict: " + verdicts);
+        return verdicts;
     }
 
     private static Event judgeFromFile(List<Entry> entries, Path directory) throws IOException {

@@ -39,8 +39,14 @@ class GeneratedServicesTest {
     private static final Pattern NAMED_CALL = Pattern.compile("call (\\d)( got no response)?");
 
     @Test
-    void twoHundredServicesAgreeWithTheirOwnRecords() {
-        checkSeeds(0, 200);
+    void tenServicesAgreeWithTheirOwnRecords() {
+        checkSeeds(0, 10);
+    }
+
+    @Tag("slow")
+    @Test
+    void furtherServicesAgreeWithTheirOwnRecords() {
+        checkSeeds(10, 200);
     }
 
     @ParameterizedTest

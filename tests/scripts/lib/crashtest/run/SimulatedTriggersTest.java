@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ class SimulatedTriggersTest {
         assertFalse(Simulation.of(design, step).verdict().toString().contains(advice));
     }
 
+    @Tag("slow")
     @Test
     void aStopAtARepeatedEventFails() throws Exception {
         design.bug = Bug.STOPS_AT_BAD_RECORD;

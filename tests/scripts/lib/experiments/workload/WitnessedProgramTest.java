@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -68,6 +69,7 @@ class WitnessedProgramTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void theProgramDoesNotGetTheFileOfAnotherCluster() throws Exception {
         Path file = Files.writeString(directory.resolve("other.properties"), "bootstrap.servers=localhost:1");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +141,7 @@ class ContainerCommandsTest {
     }
 
     /** Without the container kafka3, that word would mean node 3. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"USER, shop, false", "USER, old, false", "USER, shop, true", "LAB, old, false", "LAB, old, true"})
     void aContainersNameSelectsNoOtherContainer(Owner owner, String project, boolean isDamaged) throws Exception {

@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.KillNode;
@@ -31,6 +32,7 @@ import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Checks which observations confirm that the user's kill command has affected a node. */
+@Tag("slow")
 class KillEvidenceTest {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 

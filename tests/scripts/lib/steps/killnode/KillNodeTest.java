@@ -141,6 +141,7 @@ class KillNodeTest {
         assertEquals("'exit 7' exited with code 7.", failed.getMessage());
     }
 
+    @Tag("slow")
     @Test
     void aCommandThatIsGivenUpEndsWithItsProcesses() throws Exception {
         assumeTrue(Terminal.has("perl"), "this test needs perl to start a session, because macOS has no setsid");
@@ -324,6 +325,7 @@ class KillNodeTest {
                 command);
     }
 
+    @Tag("slow")
     @Test
     void ctrlCUndoesATemporaryFaultBeforeKillNodeExits() throws Exception {
         try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {

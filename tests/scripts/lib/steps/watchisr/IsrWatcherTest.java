@@ -302,6 +302,7 @@ class IsrWatcherTest {
         assertTrue(Set.copyOf(responses).size() <= allowed, responses.toString());
     }
 
+    @Tag("slow")
     @Test
     void aDeadlineDuringTheFirstProbeOfAPausedBrokerIsNotASuccess() throws Exception {
         try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ class AppSupervisorTest {
         assertThrows(AppSupervisor.StartFailure.class, () -> superviseUntil(() -> entries.size() > 5));
     }
 
+    @Tag("slow")
     @Test
     void repeatedExitsWithoutProgressAreACrashLoop() throws Exception {
         start(EXITING);

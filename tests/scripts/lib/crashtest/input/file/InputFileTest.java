@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,7 @@ class InputFileTest {
     }
 
     /** The invalid text at the end of each file would cause another error if it were read. */
+    @Tag("slow")
     @Test
     void stopsReadingAtALimit() {
         int count = 2 * RecordList.MAX_RECORDS;
@@ -202,6 +204,7 @@ class InputFileTest {
         assertRefused(lines.replace(';', '\n').replace('~', '\t'), message);
     }
 
+    @Tag("slow")
     @Test
     void refusesWhatExceedsTheLimits() throws IOException {
         String largest = "k:" + "x".repeat(RecordList.MAX_RECORD_BYTES - 1) + "\n";

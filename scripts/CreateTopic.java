@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: fd253fd7
+// The formatter notices an edit by this checksum: a423021c
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -727,7 +727,8 @@ public class CreateTopic implements Callable<Integer> {
         }
         if (inspects) {
             String advice = "Instead of --describe and --list, run './jbang watch-leaders --once', which lists each"
-                + " partition's leader, replicas and ISR. For a topic's settings, use Apache Kafka's kafka-topics.sh.";
+                    + " partition's leader, replicas and ISR. './jbang watch-isr --once' lists only the unhealthy ones."
+                    + " For a topic's settings, use Apache Kafka's kafka-topics.sh.";
             throw new Exit(USAGE, scope + advice);
         }
 

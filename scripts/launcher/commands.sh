@@ -113,7 +113,9 @@ list_commands() {
 reject_kafka_tool() {
   local advice=''
   case ${1%.sh} in
-    kafka-topics) advice="To list a topic, run './jbang watch-leaders --once'. To create one, run './jbang create-topic'" ;;
+    kafka-topics)
+      advice="To list the topics, run './jbang watch-leaders --once'."$'\n'
+      advice+="To create a topic, run './jbang create-topic'" ;;
     kafka-producer-perf-test) advice="Run './jbang perf'" ;;
     kafka-consumer-perf-test) advice="Run './jbang consumer-perf'" ;;
     *) return 0 ;;

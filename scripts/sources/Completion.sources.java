@@ -1,11 +1,11 @@
 // Generated for scripts/Completion.java by './jbang format'. Do not edit.
 //SOURCES CrashTest.sources.java
 //SOURCES Lab.sources.java
-//SOURCES Dashboard.sources.java
 //SOURCES FailoverMatrix.sources.java
+//SOURCES Dashboard.sources.java
 //SOURCES Witness.sources.java
-//SOURCES Grade.sources.java
 //SOURCES CheckReplicas.sources.java
+//SOURCES Grade.sources.java
 //SOURCES CheckTopic.sources.java
 //SOURCES Health.sources.java
 //SOURCES PowerOff.sources.java

@@ -11,6 +11,7 @@
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/NamedCluster.java
+//SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/LeaderEvent.java
 //SOURCES ../lib/options/cluster/NodesFolder.java
 //SOURCES ../lib/steps/watchisr/IsrEvents.java

@@ -1,6 +1,6 @@
 // Generated for scripts/Lab.java by './jbang format'. Do not edit.
-//SOURCES Exploration.sources.java
 //SOURCES UserProducer.sources.java
+//SOURCES Exploration.sources.java
 //SOURCES Engine.sources.java
 //SOURCES ReplicaCheck.sources.java
 //SOURCES ProcessingChecker.sources.java

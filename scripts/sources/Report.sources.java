@@ -3,3 +3,4 @@
 //SOURCES MergeLatency.sources.java
 //SOURCES ../lib/analysis/report/LivePage.java
 //SOURCES ../lib/analysis/report/RunInputs.java
+//SOURCES ../lib/core/cli/Terminal.java

@@ -1,11 +1,11 @@
 // Generated for scripts/WatchLeaders.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
-//SOURCES ../lib/cluster/leaders/BrokerMetadata.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
 //SOURCES ../lib/cluster/leaders/LeaderListing.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java
 //SOURCES ../lib/cluster/leaders/ListingReport.java
+//SOURCES ../lib/cluster/leaders/MetadataSource.java
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/connection/NetworkClients.java

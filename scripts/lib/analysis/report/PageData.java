@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 import scripts.lib.checks.delivery.Anomaly;
-import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.StoredNames;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.RunResult;
@@ -144,8 +144,14 @@ public final class PageData {
         }
     }
 
-    private static Map<String, Object> totals(List<CheckResult> results) {
-        return results.isEmpty() ? null : ResultWriter.totals(results).asMap();
+    private Map<String, Object> totals(List<CheckResult> results) {
+        if (results.isEmpty()) {
+            return null;
+        }
+
+        Map<String, Object> totals = new TreeMap<>(run.verdicts.scalarsOf(results.get(0)));
+        totals.putAll(StoredNames.totals(results).asMap());
+        return totals;
     }
 
     private void controllersAndReplicas() {

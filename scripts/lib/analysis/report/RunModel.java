@@ -394,7 +394,7 @@ final class RunModel {
     }
 
     private void addResult(CheckResult result, Event event) {
-        verdicts.add(result, event.time());
+        verdicts.add(result, event);
         if (result.check() == Check.DELIVERY) {
             losses.add(event);
         }

@@ -51,7 +51,7 @@ public final class ResultReader {
     /** The check of a topic shares its type of event with the check of a ledger. */
     private static Optional<Check> checkOf(Event event) {
         return Stream.of(Check.values())
-                .filter(check -> ResultWriter.eventType(check).equals(event.type()))
+                .filter(check -> StoredNames.eventTypeOf(check).equals(event.type()))
                 .filter(check -> check != Check.DELIVERY || event.has(StoredNames.fieldOf(Count.ACKNOWLEDGED)))
                 .findFirst();
     }

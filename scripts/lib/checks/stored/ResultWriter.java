@@ -46,7 +46,9 @@ public final class ResultWriter {
     }
 
     public static void emit(Verdict<?> verdict, Reporter events) {
-        events.emit(eventType(verdict.checkResult().check()), fields(verdict).toArray());
+        events.emit(
+                StoredNames.eventTypeOf(verdict.checkResult().check()),
+                fields(verdict).toArray());
     }
 
     /** Emits each difference, and then the result. */
@@ -57,7 +59,7 @@ public final class ResultWriter {
         EventFields fields = new EventFields().with("verdict", result.result().word());
         Stream.of(REPLICAS, SAME, PARTITIONS, BYTES)
                 .forEach(count -> fields.with(StoredNames.fieldOf(count), result.count(count)));
-        events.emit(eventType(Check.REPLICAS), fields.toArray());
+        events.emit(StoredNames.eventTypeOf(Check.REPLICAS), fields.toArray());
     }
 
     /** Emits an event for each kind of traffic, and returns their sentences. */
@@ -69,25 +71,8 @@ public final class ResultWriter {
         return unchecked.stream().map(traffic -> traffic.describe(messages)).toList();
     }
 
-    public static String eventType(Check check) {
-        return StoredNames.of(check).eventType();
-    }
-
     public static EventFields fields(Verdict<?> verdict) {
         return new ResultWriter(verdict).write();
-    }
-
-    /** Returns the totals of some results under their stored names, with the verdict of the first. */
-    public static EventFields totals(List<CheckResult> results) {
-        CheckResult first = results.get(0);
-        EventFields fields = new EventFields().with("verdict", first.result().word());
-        Stream.of(Count.values())
-                .filter(first.counts()::containsKey)
-                .forEach(count -> fields.with(StoredNames.fieldOf(count), CheckResult.sum(results, count)));
-        StoredNames.of(first.check()).kinds().stream()
-                .filter(first.findings()::containsKey)
-                .forEach(kind -> fields.with(kind.field(), CheckResult.sum(results, kind)));
-        return fields;
     }
 
     /** The fields keep their released order, so that the output of two releases can be compared as text. */

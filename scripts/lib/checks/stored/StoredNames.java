@@ -3,6 +3,7 @@ package scripts.lib.checks.stored;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -10,8 +11,10 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.topic.TopicVerdict;
 import scripts.lib.checks.transactions.TransactionAnomaly;
 import scripts.lib.checks.verdict.Check;
+import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.core.events.EventFields;
 
 /**
  * The released names under which a check's result is stored.
@@ -19,7 +22,7 @@ import scripts.lib.checks.verdict.Findings;
  * @param partsField the field that lists the parts of the subject, or an empty string
  * @param requiredCounts an event without one of these counts is damaged
  */
-record StoredNames(String eventType, String partsField, List<Findings.Kind> kinds, List<Count> requiredCounts) {
+public record StoredNames(String eventType, String partsField, List<Findings.Kind> kinds, List<Count> requiredCounts) {
     private static final Pattern WORD_START = Pattern.compile("_(.)");
 
     static StoredNames of(Check check) {
@@ -39,6 +42,23 @@ record StoredNames(String eventType, String partsField, List<Findings.Kind> kind
 
     private static StoredNames names(String eventType, String partsField, Findings.Kind[] kinds, Count... required) {
         return new StoredNames(eventType, partsField, List.of(kinds), List.of(required));
+    }
+
+    public static String eventTypeOf(Check check) {
+        return of(check).eventType;
+    }
+
+    /** Returns the totals of some results under their stored names, with the verdict of the first. */
+    public static EventFields totals(List<CheckResult> results) {
+        CheckResult first = results.get(0);
+        EventFields fields = new EventFields().with("verdict", first.result().word());
+        Stream.of(Count.values())
+                .filter(first.counts()::containsKey)
+                .forEach(count -> fields.with(fieldOf(count), CheckResult.sum(results, count)));
+        of(first.check()).kinds().stream()
+                .filter(first.findings()::containsKey)
+                .forEach(kind -> fields.with(kind.field(), CheckResult.sum(results, kind)));
+        return fields;
     }
 
     /** The field of {@code NEVER_READ} is {@code neverRead}. */

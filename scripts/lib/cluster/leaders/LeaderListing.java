@@ -2,29 +2,20 @@
 
 package scripts.lib.cluster.leaders;
 
-import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import scripts.lib.core.connection.Clients;
-import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.NodeClient;
-import scripts.lib.core.kafka.ClusterState;
-import scripts.lib.core.kafka.QuorumStatus;
-import scripts.lib.core.observer.ClusterObserver;
-import scripts.lib.core.util.Daemons;
 
 /**
  * Each partition's leader, replicas and ISR at one moment, according to the broker with the newest metadata.
@@ -34,69 +25,32 @@ import scripts.lib.core.util.Daemons;
  */
 public record LeaderListing(
         int broker,
-        Freshness freshness,
+        MetadataSource.Freshness freshness,
         List<PartitionMetadata> partitions,
         Map<String, Errors> topicErrors,
         List<Integer> silentBrokers) {
-    /** This is enough to confirm that the quorum is lost if most voters are down. */
-    private static final int QUORUM_WAIT_MS = 5_000;
-
-    public enum Freshness {
-        CURRENT,
-        /** The quorum is lost, so the metadata can't change. */
-        FROZEN,
-        /** The metadata didn't advance, but there is no proof that the quorum is lost. */
-        MAYBE_FROZEN
-    }
+    /** The metadata of a large cluster exceeds the usual limit for one response. */
+    private static final int MAX_RESPONSE_BYTES = 1 << 28;
 
     /** @param topics empty for all topics, which include Kafka's internal ones only on request */
     public static LeaderListing read(Clients clients, Set<String> topics, boolean includesInternal)
             throws InterruptedException {
-        try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.BROKERS)) {
-            Contact contact = observer.contact;
-            List<Node> brokers = contact.view().nodes().isEmpty()
-                    ? List.of(contact.node())
-                    : contact.view().nodes();
-            List<CompletableFuture<Optional<BrokerMetadata>>> reads = brokers.stream()
-                    .map(broker -> CompletableFuture.supplyAsync(
-                            () -> tryRead(clients, contact, broker, topics), Daemons.NEW_THREAD))
-                    .toList();
+        MetadataSource source = MetadataSource.find(clients);
 
-            Duration wait =
-                    Collections.min(List.of(clients.timeout(), Duration.ofMillis(contact.extend(QUORUM_WAIT_MS))));
-            ClusterState state = observer.await(
-                    now -> hasCurrent(reads)
-                            || (now.isConclusive() && reads.stream().allMatch(CompletableFuture::isDone)),
-                    wait);
-            if (!hasCurrent(reads)) {
-                reads.forEach(CompletableFuture::join);
-            }
-
-            BrokerMetadata newest = finished(reads)
-                    .max(Comparator.comparing(BrokerMetadata::isCurrent).thenComparing(BrokerMetadata::offset))
-                    .orElseThrow(() -> Failures.unreachable(clients.clusterName(), "no broker has sent its metadata"));
-            return of(newest, state, !topics.isEmpty() || includesInternal);
+        // The broker must not create a topic whose name is misspelled.
+        var request = new MetadataRequest.Builder(topics.isEmpty() ? null : List.copyOf(topics), false);
+        int timeoutMs = (int) Math.min(Integer.MAX_VALUE, clients.timeout().toMillis());
+        try (NodeClient client = new NodeClient(clients, source.broker(), MAX_RESPONSE_BYTES)) {
+            return of(
+                    source, (MetadataResponse) client.send(request, timeoutMs), !topics.isEmpty() || includesInternal);
+        } catch (NodeClient.Failure e) {
+            throw Failures.unreachable(
+                    clients.clusterName(), "broker " + source.broker().id() + " didn't send its metadata");
         }
     }
 
-    private static Optional<BrokerMetadata> tryRead(Clients clients, Contact contact, Node broker, Set<String> topics) {
-        try {
-            return Optional.of(BrokerMetadata.read(clients, contact, broker, topics));
-        } catch (NodeClient.Failure | BrokerMetadata.WrongBroker | InterruptedException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static boolean hasCurrent(List<CompletableFuture<Optional<BrokerMetadata>>> reads) {
-        return finished(reads).anyMatch(BrokerMetadata::isCurrent);
-    }
-
-    private static Stream<BrokerMetadata> finished(List<CompletableFuture<Optional<BrokerMetadata>>> reads) {
-        return reads.stream().filter(CompletableFuture::isDone).flatMap(read -> read.join().stream());
-    }
-
-    private static LeaderListing of(BrokerMetadata metadata, ClusterState state, boolean includesInternal) {
-        Collection<TopicMetadata> topics = metadata.response().topicMetadata();
+    private static LeaderListing of(MetadataSource source, MetadataResponse response, boolean includesInternal) {
+        Collection<TopicMetadata> topics = response.topicMetadata();
         Map<String, Errors> topicErrors = new TreeMap<>();
         topics.stream()
                 .filter(topic -> topic.error() != Errors.NONE)
@@ -111,16 +65,9 @@ public record LeaderListing(
                 .filter(partition -> partition.leaderId.isPresent())
                 .flatMap(partition -> partition.inSyncReplicaIds.stream())
                 .distinct()
-                .filter(id -> state.portOf(id).hasFailed())
+                .filter(id -> source.state().portOf(id).hasFailed())
                 .sorted()
                 .toList();
-        return new LeaderListing(metadata.broker().id(), freshness(metadata, state), partitions, topicErrors, silent);
-    }
-
-    private static Freshness freshness(BrokerMetadata metadata, ClusterState state) {
-        if (metadata.isCurrent()) {
-            return Freshness.CURRENT;
-        }
-        return state.status() == QuorumStatus.LOST ? Freshness.FROZEN : Freshness.MAYBE_FROZEN;
+        return new LeaderListing(source.broker().id(), source.freshness(), partitions, topicErrors, silent);
     }
 }

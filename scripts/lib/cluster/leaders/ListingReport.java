@@ -91,8 +91,9 @@ public final class ListingReport {
                         listing.broker());
             case MAYBE_FROZEN ->
                 reporter.say(
-                        "The metadata may be frozen, because broker %d shows no updates from an active controller.",
+                        "The metadata may be frozen, because broker %d doesn't appear to follow an active controller.",
                         listing.broker());
+            case UNKNOWN -> reporter.say("This cluster doesn't show whether its metadata is current.");
             case CURRENT -> {}
         }
 

@@ -212,6 +212,11 @@ public final class Observations {
         return historyOf(id).latest;
     }
 
+    /** Returns a broker's latest offset in the metadata log, or -1 if it has reported none. */
+    public long offsetOf(int id) {
+        return historyOf(id).offset;
+    }
+
     PortHistory historyOf(int id) {
         return ports.computeIfAbsent(id, any -> new PortHistory());
     }

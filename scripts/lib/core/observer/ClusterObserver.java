@@ -192,6 +192,11 @@ public final class ClusterObserver implements AutoCloseable {
         return judge();
     }
 
+    /** See {@link Observations#offsetOf}. */
+    public long offsetOf(Node broker) {
+        return seen.offsetOf(broker.id());
+    }
+
     /** Returns the nodes that have closed a connection since the previous call. */
     public Set<Integer> takeDisconnected() {
         Set<Integer> ids = new TreeSet<>();

@@ -178,7 +178,8 @@ public class CreateTopicCommand implements Callable<Integer> {
         }
         if (inspects) {
             String advice = "Instead of --describe and --list, run './jbang watch-leaders --once', which lists each"
-                + " partition's leader, replicas and ISR. For a topic's settings, use Apache Kafka's kafka-topics.sh.";
+                    + " partition's leader, replicas and ISR. './jbang watch-isr --once' lists only the unhealthy ones."
+                    + " For a topic's settings, use Apache Kafka's kafka-topics.sh.";
             throw new Exit(USAGE, scope + advice);
         }
 

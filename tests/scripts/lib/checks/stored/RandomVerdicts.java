@@ -153,7 +153,7 @@ public final class RandomVerdicts {
     }
 
     private long records() {
-        return 1000 + random.nextInt(1000);
+        return 1000L + random.nextInt(1000);
     }
 
     private <T> T oneOf(List<T> values) {

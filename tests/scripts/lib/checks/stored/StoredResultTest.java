@@ -159,7 +159,7 @@ class StoredResultTest {
 
         assertEquals(
                 Map.of("verdict", "fail", "committed", 12L, "neverRead", 4L, "skipped", 2L),
-                ResultWriter.totals(results).asMap());
+                StoredNames.totals(results).asMap());
     }
 
     private static Optional<CheckResult> read(String type, String fields) throws IOException {

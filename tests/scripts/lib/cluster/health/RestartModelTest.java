@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,7 +18,8 @@ import scripts.lib.core.cli.Cli;
 
 /** Compares the answer of health --restart with the simulated effect of the restart, on seeded random clusters. */
 class RestartModelTest {
-    private static final int TRIALS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "5000"));
+    private static final int TRIALS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "400"));
+    private static final int SLOW_TRIALS = 5_000;
 
     /** If all nodes are in these states, the evidence is enough for a definite answer. */
     private static final Set<State> UNAMBIGUOUS =
@@ -26,8 +28,19 @@ class RestartModelTest {
     @ParameterizedTest
     @EnumSource
     void neverApprovesAHarmfulRestart(View view) {
+        checkApprovals(view, TRIALS);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource
+    void neverApprovesAHarmfulRestartInThousandsOfClusters(View view) {
+        checkApprovals(view, SLOW_TRIALS);
+    }
+
+    private static void checkApprovals(View view, int seeds) {
         Map<Integer, Integer> countsByExitCode = new TreeMap<>();
-        for (int seed = 0; seed < TRIALS; seed++) {
+        for (int seed = 0; seed < seeds; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed);
             ClusterHealth health = cluster.check(view);
 
@@ -44,8 +57,9 @@ class RestartModelTest {
 
     @Test
     void givesTheRightDefiniteAnswerIfTheEvidenceAllowsIt() {
+        int seeds = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "" + SLOW_TRIALS));
         int answerCount = 0;
-        for (int seed = 0; seed < TRIALS; seed++) {
+        for (int seed = 0; seed < seeds; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed);
             if (!UNAMBIGUOUS.containsAll(cluster.states.values())) {
                 continue;
@@ -60,7 +74,7 @@ class RestartModelTest {
             }
         }
 
-        assertTrue(answerCount > TRIALS, answerCount + " answers were compared");
+        assertTrue(answerCount > seeds, answerCount + " answers were compared");
     }
 
     /** Returns true if something works now, and stops working while the node is down. */

@@ -1,6 +1,7 @@
 package scripts.lib.cluster.leaders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,7 +43,7 @@ class LeaderListingTest {
     }
 
     private List<Object> freshness() throws Exception {
-        return list("--json").exits(0).events().stream()
+        return list("--json", "--timeout", "3s").exits(0).events().stream()
                 .map(event -> event.get("metadata"))
                 .distinct()
                 .toList();
@@ -86,13 +88,14 @@ class LeaderListingTest {
 
         assertEquals(4, run.out().lines().count(), run.out());
         assertTrue(run.err().contains("typo"), run.err());
+        assertFalse(brokers.wasAskedToCreateTopics);
     }
 
     @Test
     void aRespondingQuorumDoesNotProveThatABrokerFollowsIt() {
         brokers.isMetadataAdvancing = false;
 
-        TestCluster.Run run = list().exits(0);
+        TestCluster.Run run = list("--timeout", "3s").exits(0);
 
         assertEquals(4, run.out().lines().count(), run.out());
         assertTrue(run.err().contains("may be frozen"), run.err());
@@ -109,17 +112,45 @@ class LeaderListingTest {
     void needsNoPermissionToDescribeTheQuorum() throws Exception {
         brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
 
-        assertEquals(List.of("current"), freshness());
+        assertEquals("current", list("--json").exits(0).events().get(0).get("metadata"));
     }
 
     @Test
+    void doesNotTrustBrokersThatAreFarBehindTheQuorum() throws Exception {
+        brokers.quorumHighWatermark = 1_000_000;
+
+        assertEquals(List.of("maybe-frozen"), freshness());
+    }
+
+    @Test
+    void doesNotSuspectAClusterWithZooKeeper() throws Exception {
+        stop();
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.ZOOKEEPER, 0);
+
+        assertEquals("unknown", list("--json").exits(0).events().get(0).get("metadata"));
+    }
+
+    @Test
+    void namesAnInSyncBrokerThatIsPaused() throws Exception {
+        try (ServerSocket paused = new ServerSocket(0, 5, InetAddress.getByName("localhost"))) {
+            brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
+            brokers.lastFetchMs.put(3, 1L);
+
+            TestCluster.Run run = list().exits(0);
+
+            assertTrue(run.err().contains("Broker 3 "), run.err());
+        }
+    }
+
+    /** Node 3 is a voter, but not a broker. Other commands ask its port. */
+    @Test
     void neverConnectsToAControllerPort() throws Exception {
+        stop();
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.PART_LISTENER, 0);
         try (ServerSocket controller = new ServerSocket(0, 5, InetAddress.getByName("localhost"))) {
-            brokers.isMetadataAdvancing = false;
-            brokers.voters = List.of(2, 3);
             brokers.controllerPorts.put(3, controller.getLocalPort());
 
-            list().exits(0);
+            list("--timeout", "3s").exits(0);
 
             controller.setSoTimeout(1);
             assertThrows(SocketTimeoutException.class, controller::accept);

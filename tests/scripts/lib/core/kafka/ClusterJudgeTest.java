@@ -7,19 +7,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the judgement with the truth of generated timelines. */
 class ClusterJudgeTest {
-    private static final int SEEDS = 200;
+    private static final int QUICK_SEEDS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "30"));
+    private static final int SLOW_SEEDS = 200;
     private static final int PHASES = 5;
     private static final long SETTLING_MS = 25_000;
     private static final long PHASE_MS = 30_000;
 
     @Test
     void theJudgementNeverSettlesOnSomethingFalse() {
+        checkSeeds(QUICK_SEEDS);
+    }
+
+    @Tag("slow")
+    @Test
+    void theJudgementIsRightInHundredsOfTimelines() {
+        checkSeeds(SLOW_SEEDS);
+    }
+
+    private static void checkSeeds(int seeds) {
         Set<QuorumStatus> settled = EnumSet.noneOf(QuorumStatus.class);
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds; seed++) {
             ClusterTimeline truth = new ClusterTimeline(seed);
             for (int phase = 0; phase < PHASES; phase++) {
                 String place = "seed " + seed + ", phase " + phase + ": ";

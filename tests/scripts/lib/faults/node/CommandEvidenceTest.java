@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
@@ -27,7 +26,6 @@ class CommandEvidenceTest {
         return new Faults(new FoundCluster(settings, common, LabRun.messages("en")), List.of());
     }
 
-    @Tag("slow")
     @Test
     void aControllerIsBackOnlyIfItFetchesAfterItsStartCommand() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {

@@ -69,7 +69,7 @@ record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
         return switch (state.status()) {
             case LOST -> Freshness.FROZEN;
             case UNSUPPORTED -> Freshness.UNKNOWN;
-            // Only the quorum's own offset can reveal that even the newest broker is behind, so it is worth a wait.
+            // Until the quorum has replied, nothing shows whether even the newest broker is behind.
             case UNKNOWN, NO_LEADER -> Freshness.MAYBE_FROZEN;
             case ACTIVE, NOT_SHOWN, DENIED, FAILED -> isFollowing ? Freshness.CURRENT : Freshness.MAYBE_FROZEN;
         };

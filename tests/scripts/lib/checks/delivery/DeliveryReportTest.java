@@ -21,6 +21,13 @@ class DeliveryReportTest extends LedgerFixture {
         }
     }
 
+    /** Checks the facts in a text, but not the words between them. */
+    private static void assertMentions(String text, String... facts) {
+        for (String fact : facts) {
+            assertContains(fact, text);
+        }
+    }
+
     @Test
     void aFlawlessRunHasNoRemarksOrOptionalFields() {
         acknowledge(written(true), 2);
@@ -28,10 +35,8 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("pass");
 
-        assertEquals("all 2 acknowledged records are in t, once and in order", verdict.headline());
-        assertEquals(
-                "producer run/p had 2 records acknowledged in t; no record was lost, duplicated or reordered",
-                verdict.sentence());
+        assertMentions(verdict.headline(), "all 2", " t", "once", "in order");
+        assertMentions(verdict.sentence(), "run/p", "2 records", "no record");
         assertEquals(List.of(), verdict.remarks());
         assertEquals(List.of(), verdict.notices());
         assertEquals("", verdict.limits());
@@ -51,17 +56,12 @@ class DeliveryReportTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "run/p/1, the check found no loss in t",
-        "run/p/1 run/p/1, t contains duplicates",
-        "run/p/1 run/p/9, t doesn't match the ledger",
-        ", the check of t is inconclusive"
-    })
-    void theHeadlineNamesTheResult(String keys, String headline) {
+    @CsvSource({"run/p/1, no loss", "run/p/1 run/p/1, duplicates", "run/p/1 run/p/9, ledger", ", inconclusive"})
+    void theHeadlineNamesTheResult(String keys, String result) {
         acknowledge(written(true), 1);
         log(0, keys == null ? new String[0] : keys.split(" "));
 
-        assertEquals(headline + " (1 acknowledged record)", checker.verdict().headline());
+        assertMentions(checker.verdict().headline(), result, "1 acknowledged record");
     }
 
     @Test
@@ -73,12 +73,10 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("fail", "LOST", 3);
 
-        assertEquals("t lost 3 of 3 acknowledged records", verdict.headline());
-        assertEquals(
-                List.of(
-                        "2 anomalies coincided with the kill fault on node 1.",
-                        "1 anomaly coincided with the pause fault on node 2."),
-                verdict.remarks());
+        assertMentions(verdict.headline(), "lost", "3 of 3");
+        assertEquals(2, verdict.remarks().size());
+        assertMentions(verdict.remarks().get(0), "2 anomalies", "kill", "node 1");
+        assertMentions(verdict.remarks().get(1), "1 anomaly", "pause", "node 2");
         assertEquals(List.of("1970-01-01T00:00:00Z", "1970-01-01T00:00:02Z"), json(verdict, "lostFrom", "lostTo"));
         assertEquals(
                 List.of(
@@ -120,9 +118,9 @@ class DeliveryReportTest extends LedgerFixture {
         assertEquals(
                 List.of(true, false),
                 verdict.reasons().stream().map(Diagnosis::explainsLoss).toList());
-        assertContains("Set acks=all.", verdict.explanation(Anomaly.LOST));
-        assertContains("Set enable.idempotence=true", verdict.explanation(Anomaly.DUPLICATE));
-        assertFalse(verdict.explanation(Anomaly.DUPLICATE).contains("Set acks=all."));
+        assertContains("Set acks=all", verdict.explanation(Anomaly.LOST));
+        assertContains("enable.idempotence=true", verdict.explanation(Anomaly.DUPLICATE));
+        assertFalse(verdict.explanation(Anomaly.DUPLICATE).contains("Set acks=all"));
         assertEquals(List.of(), verdict.warnings(Diagnosis.ENGLISH));
     }
 
@@ -133,11 +131,11 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("fail", "LOST", 1, "INCONSISTENT", 1);
 
-        assertContains("Set acks=all.", verdict.explanation(Anomaly.INCONSISTENT));
+        assertContains("Set acks=all", verdict.explanation(Anomaly.INCONSISTENT));
         assertContains(
                 "cause=leader-alone, of=lost, records=1",
                 json(verdict, "reasons").toString());
-        assertContains("The producer used acks=1", verdict.reasons().get(0).describeWithoutCount(Diagnosis.ENGLISH));
+        assertContains("acks=1", verdict.reasons().get(0).describeWithoutCount(Diagnosis.ENGLISH));
         assertFalse(ResultWriter.fields(verdict).asMap().containsKey("permitted"));
     }
 
@@ -149,12 +147,9 @@ class DeliveryReportTest extends LedgerFixture {
         DeliveryVerdict verdict = expect("incomplete");
 
         assertEquals(List.of(2L, 1L, 1L), json(verdict, "indeterminate", "failed", "unknown"));
-        assertEquals(
-                List.of(
-                        "The ledger has no entry for 1 record in the topic.",
-                        "The topic doesn't contain 2 unacknowledged records. Only acknowledged records can count as"
-                                + " lost."),
-                verdict.remarks());
+        assertEquals(2, verdict.remarks().size());
+        assertMentions(verdict.remarks().get(0), "ledger", "1 record");
+        assertMentions(verdict.remarks().get(1), "2 unacknowledged records");
         assertTrue(rows(verdict.tables().get(0)).contains("not in the ledger|1"));
     }
 
@@ -169,17 +164,15 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("pass");
 
-        String equal = "1 record was written more than once, with the same key and value";
-        assertEquals("the check found no loss in t (3 acknowledged records)", verdict.headline());
-        assertEquals(List.of(equal), verdict.notices());
-        assertEquals(
-                List.of(
-                        equal + ". The check can't tell whether the program meant to repeat them.",
-                        "A client deleted 1 acknowledged record."),
-                verdict.remarks());
-        assertContains("; a client deleted 1 acknowledged record", verdict.sentence());
+        assertMentions(verdict.headline(), "no loss", "3 acknowledged records");
+        assertEquals(1, verdict.notices().size());
+        assertMentions(verdict.notices().get(0), "1 record", "same key and value");
+        assertEquals(2, verdict.remarks().size());
+        assertMentions(verdict.remarks().get(0), verdict.notices().get(0));
+        assertMentions(verdict.remarks().get(1), "deleted 1");
+        assertMentions(verdict.sentence(), "deleted 1");
         assertTrue(rows(verdict.tables().get(0)).contains("deleted by a program itself|1"));
-        assertEquals("The client uses this configuration: acks=all, not idempotent.", verdict.limits());
+        assertMentions(verdict.limits(), "acks=all", "not idempotent");
     }
 
     @Test
@@ -196,10 +189,7 @@ class DeliveryReportTest extends LedgerFixture {
         DeliveryVerdict verdict = expect("pass");
 
         assertEquals(Optional.of("0"), verdict.acks());
-        assertContains("The clients use 2 configurations", verdict.limits());
-        assertContains("2 records sent with acks=0 are missing", verdict.limits());
-        assertContains("With acks=1, records that haven't been replicated", verdict.limits());
-        assertContains("Topic t didn't exist", verdict.limits());
+        assertMentions(verdict.limits(), "2 configurations", "2 records sent with acks=0", "With acks=1", "Topic t");
         assertEquals(
                 List.of(
                         Map.of("software", "", "acks", "1", "idempotent", false),
@@ -226,7 +216,8 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("pass");
 
-        assertEquals(List.of("2 writes to t were rejected and never retried"), verdict.notices());
+        assertEquals(1, verdict.notices().size());
+        assertMentions(verdict.notices().get(0), "2 writes", "rejected");
         assertEquals(1, verdict.warnings(Diagnosis.ENGLISH).size());
     }
 }

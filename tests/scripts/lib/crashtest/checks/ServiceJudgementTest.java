@@ -20,8 +20,19 @@ class ServiceJudgementTest {
         return new PlantedHistory(compare, destinations).overHttp();
     }
 
-    private static void assertSays(Event verdict, String field, String text) {
-        assertTrue(String.valueOf(verdict.value(field)).contains(text), verdict.toString());
+    private static void assertResult(String expected, Event verdict) {
+        assertEquals(expected, verdict.text("verdict"), verdict.toString());
+    }
+
+    private static void assertCount(long expected, Event verdict, String group, String field) {
+        assertEquals(expected, verdict.object(group).orElseThrow().whole(field), verdict.toString());
+    }
+
+    /** Checks the facts that only a sentence carries, but not the words between them. */
+    private static void assertMentions(Event verdict, String field, String... facts) {
+        for (String fact : facts) {
+            assertTrue(String.valueOf(verdict.value(field)).contains(fact), fact + " is missing from " + verdict);
+        }
     }
 
     @Test
@@ -37,9 +48,14 @@ class ServiceJudgementTest {
                 .drain()
                 .judge();
 
-        assertSays(verdict, "text", "PASS: All 2 accepted requests reached out");
-        assertSays(verdict, "text", "1 rejected request reached the output anyway.");
-        assertSays(verdict, "notes", "2 requests got no response, and 1 of those reached the output.");
+        assertResult("pass", verdict);
+        assertCount(2, verdict, "requests", "accepted");
+        assertCount(2, verdict, "requests", "rejected");
+        assertCount(1, verdict, "requests", "rejectedButStored");
+        assertCount(2, verdict, "requests", "unanswered");
+        assertCount(1, verdict, "requests", "unansweredButStored");
+        assertMentions(verdict, "text", "2 accepted requests", "1 rejected request");
+        assertMentions(verdict, "notes", "no response");
     }
 
     @Test
@@ -49,11 +65,10 @@ class ServiceJudgementTest {
                 .add(new Entry.Write(1, "out", 0, -1, Entry.WriteState.UNACKNOWLEDGED, List.of(3)))
                 .judge();
 
-        assertSays(verdict, "text", "FAIL: 1 of 4 accepted requests never reached out.");
-        assertSays(
-                verdict,
-                "causes",
-                "ID d was lost. The application accepted the request before Kafka had acknowledged its output");
+        assertResult("fail", verdict);
+        assertEquals(List.of("d"), verdict.list("firstLost"));
+        assertCount(4, verdict, "requests", "accepted");
+        assertMentions(verdict, "causes", "ID d", "request", "acknowledged");
     }
 
     @Test
@@ -65,8 +80,8 @@ class ServiceJudgementTest {
                 .drain()
                 .judge();
 
-        assertSays(verdict, "text", "INCOMPLETE: The application accepted none of 1 request");
-        assertSays(verdict, "text", "status 400 and the body 'amount is missing'");
+        assertResult("incomplete", verdict);
+        assertMentions(verdict, "text", "none of 1", "400", "amount is missing");
     }
 
     @Test
@@ -78,7 +93,9 @@ class ServiceJudgementTest {
                 .add(new Entry.Stall(Entry.StallKind.REJECTS, 30_000, Entry.NO_INPUT, 0, true))
                 .judge(Entry.Ending.ABORTED);
 
-        assertSays(verdict, "text", "FAIL: The application accepted no request for 30 s.");
+        assertResult("fail", verdict);
+        assertTrue(verdict.has("stall"), verdict.toString());
+        assertMentions(verdict, "text", "no request", "30 s");
     }
 
     private static PlantedHistory mirrored(PlantedHistory history) {
@@ -90,12 +107,8 @@ class ServiceJudgementTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "INDETERMINATE, FAIL: The sink and out disagree about 1 request that got no response.",
-        "ACKNOWLEDGED, FAIL: 1 of 3 accepted requests didn't reach both the sink and out.",
-        "FAILED, PASS: All 2 accepted requests reached both the sink and out"
-    })
-    void aDualWriteMustNotStopHalfway(Entry.Outcome outcome, String lastLine) {
+    @CsvSource({"INDETERMINATE, fail, 0, 1", "ACKNOWLEDGED, fail, 1, 0", "FAILED, pass, 0, 0"})
+    void aDualWriteMustNotStopHalfway(Entry.Outcome outcome, String result, long lost, long partial) {
         Event verdict = mirrored(requests(Compare.IDS, "sink", "out"))
                 .feed(2)
                 .outcome('b', outcome)
@@ -104,7 +117,10 @@ class ServiceJudgementTest {
                 .drain()
                 .judge();
 
-        assertSays(verdict, "text", lastLine);
+        assertResult(result, verdict);
+        assertEquals(lost, verdict.whole("lost"));
+        assertEquals(partial, verdict.whole("partial", 0));
+        assertMentions(verdict, "text", "sink and out");
         assertEquals(0, verdict.whole("duplicated"));
     }
 
@@ -119,7 +135,7 @@ class ServiceJudgementTest {
                 .judge();
 
         assertEquals(List.of("b"), verdict.list("firstLost"));
-        assertSays(verdict, "causes", "ID b is in out, but not in the sink.");
+        assertMentions(verdict, "causes", "ID b", "not in the sink");
         assertFalse(verdict.toString().contains("Kafka lost"), verdict.toString());
     }
 
@@ -132,7 +148,8 @@ class ServiceJudgementTest {
                 .drain()
                 .judge();
 
-        assertSays(verdict, "text", "INCOMPLETE: The output has no IDs");
+        assertResult("incomplete", verdict);
+        assertMentions(verdict, "text", "no IDs");
     }
 
     @Test
@@ -151,7 +168,7 @@ class ServiceJudgementTest {
                 .against(reference)
                 .judge();
 
-        assertSays(verdict, "text", "PASS");
+        assertResult("pass", verdict);
     }
 
     @Test
@@ -167,8 +184,8 @@ class ServiceJudgementTest {
                 .add(new Entry.Write(1, "out", 0, -1, Entry.WriteState.REJECTED, List.of(3)))
                 .judge();
 
-        assertSays(silent, "notes", "by more than 2.5 s");
-        assertSays(withoutFault, "notes", "increase --output-delay");
+        assertMentions(silent, "notes", "2.5 s");
+        assertMentions(withoutFault, "notes", "--output-delay");
         assertFalse(rejected.toString().contains("--output-delay"), rejected.toString());
     }
 

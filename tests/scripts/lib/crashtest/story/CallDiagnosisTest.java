@@ -1,6 +1,15 @@
 package scripts.lib.crashtest.story;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static scripts.lib.crashtest.story.Advice.FAIL_ON_TIMEOUT;
+import static scripts.lib.crashtest.story.Advice.KEEP_UNCOMMITTED;
+import static scripts.lib.crashtest.story.Advice.MARK_LATER;
+import static scripts.lib.crashtest.story.Advice.MIND_SHUTDOWN;
+import static scripts.lib.crashtest.story.Advice.ONE_TRANSACTION;
+import static scripts.lib.crashtest.story.Advice.OUTBOX;
+import static scripts.lib.crashtest.story.Advice.RESPOND_WITH_ERROR;
+import static scripts.lib.crashtest.story.Advice.RETRY;
+import static scripts.lib.crashtest.story.Advice.WAIT_FOR_CALL;
 import static scripts.lib.crashtest.story.Mechanism.EARLY_COMMIT;
 import static scripts.lib.crashtest.story.Mechanism.HALF_DONE;
 import static scripts.lib.crashtest.story.Mechanism.IGNORED_FAILURE;
@@ -20,56 +29,68 @@ class CallDiagnosisTest {
     void aCommitDuringAHoldMayFollowAnInvisibleTimeout() {
         cell("POST", "deliver, hit POST DISCARDED, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
+                .assertNamesCalls(1)
+                .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "deliver, hit POST DISCARDED, no-thread-waits, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
+                .assertNamesCalls(1)
+                .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "deliver, hit POST DELAYED, commit, give-up, fault-end")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("before call 1", "Either it didn't wait", "treat a timeout as a failure");
+                .assertNamesCalls(1)
+                .assertAdvises(FAIL_ON_TIMEOUT);
     }
 
     @Test
     void aWaitingThreadOrAnEarlierCommitRulesOutATimeout() {
         cell("POST", "deliver, hit POST DISCARDED, thread-waits, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
         cell("POST", "deliver, commit, hit POST DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
         cell("POST", "deliver, commit, hit POST FAILED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
     }
 
     @Test
     void aCommitBetweenRetriesIsEarly() {
         cell("POST", "deliver, hit POST FAILED, commit, POST FAILED")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
     }
 
     @Test
     void anEarlyCommitNamesTheUnfinishedCall() {
         cell("OFFSETS POST", "deliver, hit OFFSETS RESPONSE_LOST, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 2");
+                .assertNamesCalls(2)
+                .assertAdvises(WAIT_FOR_CALL);
         cell("INSERT POST", "deliver, commit, hit INSERT DONE, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 2");
+                .assertNamesCalls(2)
+                .assertAdvises(WAIT_FOR_CALL);
         cell("SELECT POST", "deliver, commit, hit SELECT DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
         cell("BEGIN INSERT COMMIT", "deliver, commit, hit BEGIN DONE, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertAdvises("Wait for call 1");
+                .assertNamesCalls(1)
+                .assertAdvises(WAIT_FOR_CALL);
     }
 
     @Test
     void aWriteBeforeTheCommitMayHaveHandedTheRecordOver() {
         cell("INSERT POST", "deliver, INSERT, commit, hit POST DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT, LEFT_IN_BACKGROUND, SKIPPED_REPETITION)
-                .assertOnlyStates("before call 2");
+                .assertNamesCalls(2)
+                .assertGivesNoAdvice();
         cell("SELECT POST", "deliver, SELECT, commit, hit POST DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT);
     }
@@ -78,33 +99,46 @@ class CallDiagnosisTest {
     void aCommitAfterGivingUpIgnoresTheTimeout() {
         cell("POST", "deliver, hit POST DELAYED, give-up, commit")
                 .assertCauses(IGNORED_TIMEOUT)
-                .assertAdvises(
-                        "gave up on call 1 after 2.0 s", "committed the record", "Commit the offset only after call 1");
+                .assertNamesCalls(1)
+                .assertMentions("2.0 s")
+                .assertMentions("offset")
+                .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "hit POST DELAYED, give-up, accept")
                 .assertCauses(IGNORED_TIMEOUT)
-                .assertAdvises(
-                        "gave up on call 1 after 2.0 s",
-                        "accepted the request",
-                        "Accept the request only after call 1");
+                .assertNamesCalls(1)
+                .assertMentions("2.0 s")
+                .assertMentions("request")
+                .assertAdvises(FAIL_ON_TIMEOUT);
     }
 
     @Test
     void anErrorWithoutARetryWasIgnored() {
         cell("POST", "deliver, hit POST FAILED, commit")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("call 1 never succeeded", "stop without committing");
+                .assertNamesCalls(1)
+                .assertMentions("never succeeded")
+                .assertAdvises(RETRY, KEEP_UNCOMMITTED);
         cell("POST", "deliver, hit POST FAILED, commit, SELECT")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("call 1 never succeeded", "stop without committing");
+                .assertNamesCalls(1)
+                .assertMentions("never succeeded")
+                .assertAdvises(RETRY, KEEP_UNCOMMITTED);
         cell("SEND", "deliver, hit SEND REJECTED, commit")
                 .assertCauses(IGNORED_REJECTION)
-                .assertAdvises("call 1 never succeeded", "stop without committing");
+                .assertNamesCalls(1)
+                .assertMentions("never succeeded")
+                .assertAdvises(RETRY, KEEP_UNCOMMITTED);
         cell("INSERT POST", "deliver, hit INSERT RESPONSE_LOST")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("went on", "call 1 got no response", "Retry");
+                .assertNamesCalls(1)
+                .assertMentions("went on")
+                .assertMentions("no response")
+                .assertAdvises(RETRY, KEEP_UNCOMMITTED);
         cell("POST", "hit POST FAILED, accept")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("accepted the request", "call 1 never succeeded", "respond with an error");
+                .assertNamesCalls(1)
+                .assertMentions("request")
+                .assertAdvises(RETRY, RESPOND_WITH_ERROR);
     }
 
     @Test
@@ -113,7 +147,8 @@ class CallDiagnosisTest {
                 "hit POST FAILED, POST FAILED, commit", "commit, hit POST FAILED", "hit POST FAILED, commit, crash")) {
             cell("POST", "deliver, " + steps)
                     .assertCauses(IGNORED_FAILURE, EARLY_COMMIT)
-                    .assertAdvises("call 1 never succeeded", "unfinished record.");
+                    .assertNamesCalls(1)
+                    .assertAdvises(KEEP_UNCOMMITTED);
         }
     }
 
@@ -121,33 +156,41 @@ class CallDiagnosisTest {
     void onlyAShutdownBeforeTheCommitChangesTheAdvice() {
         cell("POST", "deliver, hit POST FAILED, sigterm, commit")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("call 1 never succeeded", "during a shutdown");
+                .assertNamesCalls(1)
+                .assertAdvises(KEEP_UNCOMMITTED, MIND_SHUTDOWN);
         cell("POST", "deliver, hit POST FAILED, commit, sigterm")
                 .assertCauses(IGNORED_FAILURE)
-                .assertAdvises("call 1 never succeeded", "stop without committing");
+                .assertNamesCalls(1)
+                .assertMentions("never succeeded")
+                .assertAdvises(RETRY, KEEP_UNCOMMITTED);
     }
 
     @Test
     void aSkipIsBlamedOnAMarkOnlyAfterAnEarlierWrite() {
         cell("SELECT POST", "deliver, SELECT, hit POST DISCARDED, crash, deliver, commit")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertOnlyStates("application left out call 2");
+                .assertNamesCalls(2)
+                .assertGivesNoAdvice();
         cell("INSERT POST", "deliver, INSERT, hit POST DISCARDED, crash, deliver, commit")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertAdvises("application left out call 2", "done only after call 2");
+                .assertNamesCalls(2)
+                .assertAdvises(MARK_LATER);
     }
 
     @Test
     void theAdviceForASkipDependsOnTheTransactions() {
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST FAILED, BEGIN, INSERT, crash")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertAdvises("repeated call 2", "left out call 4", "call 4 in the transaction of call 2", "outbox");
+                .assertNamesCalls(2, 4)
+                .assertAdvises(OUTBOX);
         cell("BEGIN INSERT COMMIT UPDATE", "BEGIN, INSERT, COMMIT, hit UPDATE FAILED, BEGIN, INSERT")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertAdvises("repeated call 2", "left out call 4", "calls 2 and 4 in one transaction");
+                .assertNamesCalls(2, 4)
+                .assertAdvises(ONE_TRANSACTION);
         cell("SELECT INSERT UPDATE POST", "SELECT, INSERT, UPDATE, hit POST FAILED, INSERT")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertAdvises("repeated call 2", "left out call 4", "done only after call 4");
+                .assertNamesCalls(2, 4)
+                .assertAdvises(MARK_LATER);
     }
 
     @Test
@@ -163,7 +206,8 @@ class CallDiagnosisTest {
     void anUnacceptedRequestIsHalfDoneOnlyIfACallTookEffect() {
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST DISCARDED, no-response, crash")
                 .assertCauses(HALF_DONE)
-                .assertAdvises("Call 2 took effect", "call 4 in the transaction of call 2", "outbox");
+                .assertNamesCalls(2, 4)
+                .assertAdvises(OUTBOX);
         cell("POST", "hit POST FAILED, reject").assertUnexplained();
         cell("BEGIN INSERT COMMIT", "BEGIN, INSERT, hit COMMIT FAILED, reject").assertUnexplained();
     }
@@ -172,10 +216,12 @@ class CallDiagnosisTest {
     void aHalfDoneRequestNamesTheWriteAndNotAnEarlierRead() {
         cell("SELECT INSERT POST", "SELECT, INSERT, hit POST FAILED, reject")
                 .assertCauses(HALF_DONE)
-                .assertOnlyStates("Call 2 took effect", "call 3");
+                .assertNamesCalls(2, 3)
+                .assertGivesNoAdvice();
         cell("INSERT UPDATE POST", "UPDATE, hit POST FAILED, reject")
                 .assertCauses(HALF_DONE)
-                .assertOnlyStates("Call 2 took effect", "call 3");
+                .assertNamesCalls(2, 3)
+                .assertGivesNoAdvice();
     }
 
     @Test
@@ -188,7 +234,9 @@ class CallDiagnosisTest {
     void aBackgroundCallIsLeftToItsThread() {
         cell("INSERT RELAY", "deliver, INSERT, commit, hit RELAY DISCARDED, crash")
                 .assertCauses(LEFT_IN_BACKGROUND)
-                .assertOnlyStates("thread never completed call 2");
+                .assertNamesCalls(2)
+                .assertMentions("thread")
+                .assertGivesNoAdvice();
     }
 
     @Test

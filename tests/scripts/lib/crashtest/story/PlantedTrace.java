@@ -1,7 +1,6 @@
 package scripts.lib.crashtest.story;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
@@ -231,19 +230,32 @@ final class PlantedTrace {
         return this;
     }
 
-    /** Checks the facts and the advice that a reader needs, but not the words between them. */
-    void assertAdvises(String... phrases) {
+    /** The diagnosis must name exactly these calls, and mention them first in this order. */
+    PlantedTrace assertNamesCalls(Integer... numbers) {
         String text = diagnosis().ofLoss().text();
-        for (String phrase : phrases) {
-            assertTrue(text.contains(phrase), "'" + phrase + "' is missing from: " + text);
-        }
+        List<Integer> named = Pattern.compile("(?i)\\bcall (\\d+)")
+                .matcher(text)
+                .results()
+                .map(call -> Integer.valueOf(call.group(1)))
+                .distinct()
+                .toList();
+        assertEquals(List.of(numbers), named, text);
+        return this;
     }
 
-    /** The diagnosis must be one sentence with these facts, without advice. */
-    void assertOnlyStates(String... phrases) {
-        assertAdvises(phrases);
+    PlantedTrace assertMentions(String fact) {
         String text = diagnosis().ofLoss().text();
-        assertFalse(text.contains(". "), text);
+        assertTrue(text.contains(fact), text);
+        return this;
+    }
+
+    void assertAdvises(Advice... advice) {
+        String text = diagnosis().ofLoss().text();
+        assertEquals(Set.of(advice), Advice.findIn(text), text);
+    }
+
+    void assertGivesNoAdvice() {
+        assertAdvises();
     }
 
     void assertUnexplained() {

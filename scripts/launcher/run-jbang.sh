@@ -14,9 +14,17 @@ kl_unparsed=''         # The part of it that parse_command didn't understand.
 kl_exit_with_command=255
 kl_jbang_min_free_mb=20
 
-# This makes javac finish sooner. On Windows, JBang passes a long command in a file, in which javac rejects the option.
-kl_compile_option=--compile-option=-J-XX:TieredStopAtLevel=1
-[[ $OSTYPE != msys* && $OSTYPE != cygwin* ]] || kl_compile_option=''
+# These options suit a JVM that runs briefly. JAVA_TOOL_OPTIONS may select a garbage collector, and a JVM refuses to
+# start with two.
+kl_brief_jvm=(-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1)
+kl_brief_jvm+=(-XX:-Use{G1,Parallel,Z,Shenandoah}GC -XX:+UseSerialGC)
+
+# These make javac finish sooner. It would otherwise run the annotation processor of Log4j, which no script needs.
+# On Windows, JBang passes a long command in a file, in which javac rejects -J.
+kl_compile_options=(--compile-option=-proc:none)
+if [[ $OSTYPE != msys* && $OSTYPE != cygwin* ]]; then
+  kl_compile_options+=("${kl_brief_jvm[@]/#/--compile-option=-J}" --compile-option=-J-XX:InitialRAMPercentage=5)
+fi
 
 # Finds the first jbang on PATH that isn't this launcher or a copy of it.
 find_installed_jbang() {
@@ -86,7 +94,7 @@ run_jbang() {
 
   if is_cacheable "$@"; then
     # The user's arguments are appended later. That keeps them out of the cache, and JBang would drop empty ones.
-    capture_jbang_output ${kl_compile_option:+"$kl_compile_option"} "$kl_build_ref"
+    capture_jbang_output "${kl_compile_options[@]}" "$kl_build_ref"
   else
     capture_jbang_output ${kl_ref:+"$kl_ref"} "$@"
   fi
@@ -128,9 +136,7 @@ choose_jbang_options() {
     fi
   fi
 
-  # JAVA_TOOL_OPTIONS may select a garbage collector, and a JVM refuses to start with two.
-  kl_jbang_options=(-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1)
-  kl_jbang_options+=(-XX:-Use{G1,Parallel,Z,Shenandoah}GC -XX:+UseSerialGC)
+  kl_jbang_options=("${kl_brief_jvm[@]}")
   ! may_use_archives || kl_jbang_options+=("${kl_quiet_cds[@]}" "$archive_option")
 }
 

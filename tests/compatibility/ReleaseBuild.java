@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.os.OwnFiles;
 import support.Repository;
 import support.TestCluster;
@@ -77,7 +79,12 @@ final class ReleaseBuild {
         String cache = "JBANG_CACHE_DIR=" + sources.resolve("jbang-cache");
         String jbang = Repository.ROOT.resolve("jbang").toString();
         String script = Files.exists(sources.resolve(ALL_COMMANDS)) ? ALL_COMMANDS : COMPLETION;
-        run(sources, "env", cache, jbang, "build", script).exits(0);
+        Stream<String> options = Stream.concat(
+                Stream.of("-proc:none"), Jvm.LIGHTWEIGHT_OPTIONS.stream().map(option -> "-J" + option));
+        List<String> build = new ArrayList<>(List.of("env", cache, jbang, "build"));
+        options.forEach(option -> build.add("--compile-option=" + option));
+        build.add(script);
+        run(sources, build.toArray(String[]::new)).exits(0);
 
         Run info =
                 run(sources, "env", cache, jbang, "info", "classpath", script).exits(0);

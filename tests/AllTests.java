@@ -7,6 +7,10 @@
 //FILES hang-messages.properties=resources/hang-messages.properties
 //FILES junit-platform.properties=resources/junit-platform.properties
 //FILES META-INF/services/org.junit.platform.launcher.LauncherSessionListener=resources/META-INF/services/org.junit.platform.launcher.LauncherSessionListener
+// Otherwise, every JVM of the tests generates code for each concatenation of strings that it reaches.
+//COMPILE_OPTIONS -XDstringConcat=inline
+// The runner mostly waits for its lanes, so the optimizing compiler would only take their CPU time.
+//RUNTIME_OPTIONS -XX:CompilationMode=quick-only
 //DESCRIPTION Runs the tests of kraft-lab
 
 import java.io.IOException;
@@ -21,6 +25,7 @@ import support.TestLane;
 import support.TestOptions;
 import support.TestReport;
 import support.TestScheduler;
+import support.TestSelection;
 
 /** The entry point of {@code ./jbang test}. It exits with 0 only if at least one test passed and none failed. */
 class AllTests {
@@ -37,7 +42,7 @@ class AllTests {
             System.exit(0);
         }
 
-        int methods = TestExecution.findMethods(options).size();
+        int methods = TestSelection.findMethods(options).size();
         if (methods == 0) {
             System.err.println(
                     "No test matches '" + String.join(" ", args) + "'. '--help' explains how to select tests.");

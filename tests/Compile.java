@@ -79,6 +79,10 @@ class Compile {
         InlineMeValidator LenientFormatStringValidation MustBeClosedChecker NonFinalCompileTimeConstant RestrictedApi\
         """;
 
+    /** Error Prone checks the sources from which these scripts are assembled. */
+    private static final String ASSEMBLED_SCRIPTS =
+            ".*/scripts/(CreateTopic|PerfTest|FindController|KillNode|WatchIsr|ResilientProducer)\\.java";
+
     private static final Map<Element, CompilationUnitTree> SOURCES_BY_TYPE = new HashMap<>();
 
     public static void main(String... args) throws Exception {
@@ -96,7 +100,7 @@ class Compile {
                 "-encoding",
                 "UTF-8",
                 LINTS,
-                "-Xplugin:ErrorProne -XepDisableAllWarnings" + checks,
+                "-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:" + ASSEMBLED_SCRIPTS + checks,
                 "-XDcompilePolicy=simple",
                 "--should-stop=ifError=FLOW");
         JavacTask task = (JavacTask) compiler.getTask(

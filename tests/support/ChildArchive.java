@@ -35,17 +35,23 @@ public class ChildArchive {
                     .getPath())
             .resolveSibling("children.jsa");
 
+    /** The classes come from javac and from released libraries, so each JVM needn't verify them again. */
+    private static final String NO_VERIFICATION = "-XX:-BytecodeVerificationRemote";
+
     /** Returns the command of a script's JVM, up to further options or the class. */
     public static List<String> java() {
-        return java(Files.exists(FILE) ? "-XX:SharedArchiveFile=" + FILE : "-Xshare:auto");
+        return java(Files.exists(FILE) ? "-XX:SharedArchiveFile=" + FILE : "-Xshare:auto", NO_VERIFICATION);
     }
 
-    private static List<String> java(String archive) {
+    private static List<String> java(String... options) {
         List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
         command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
-        command.addAll(List.of(archive, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
+        command.addAll(List.of("-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
+        // Huge pages save page faults. A system without them would get a warning.
+        command.addAll(List.of("-XX:+UseTransparentHugePages", "-XX:-PrintWarnings"));
         // By default, every JVM moves the archive to a random address, which takes longer the larger it is.
         command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+        command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;
     }

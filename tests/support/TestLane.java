@@ -123,7 +123,7 @@ public class TestLane {
         // The tests expect advice for the launcher, even if an installed JBang started them.
         builder.environment().putIfAbsent("KRAFT_LAB_LAUNCHER", "./jbang");
         // Other lanes must not mistake the containers of the Docker lane for their own cluster.
-        if (Tags.CLUSTER.contains(lane) || lane.startsWith("!" + Tags.PROCESSES)) {
+        if (Tags.CLUSTER.contains(lane) || lane.equals(TestScheduler.SHARED_LANE)) {
             builder.environment().put("DOCKER_HOST", "unix:///no/engine/in/this/lane");
         }
 

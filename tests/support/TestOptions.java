@@ -1,5 +1,6 @@
 package support;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Map;
  * @param excludedTags the tags of tests that are left out
  * @param names parts of class or package names; if there are none, all classes are selected
  * @param lane the tag expression of the lane that this JVM runs, or null in the JVM that starts the lanes
+ * @param classes the classes that this JVM takes its tests from, or null in the JVM that starts the lanes
  * @param only the classes and {@code Class#method}s that a retry is limited to
  */
 public record TestOptions(
@@ -20,8 +22,10 @@ public record TestOptions(
         List<String> excludedTags,
         List<String> names,
         String lane,
+        ClassQueue classes,
         List<String> only) {
     static final String LANE = "--lane=";
+    static final String CLASSES = "--classes=";
     static final String ONLY = "--only=";
     private static final String WITHOUT = "--without=";
 
@@ -45,6 +49,7 @@ public record TestOptions(
         boolean verbose = false;
         boolean failsOnSkip = false;
         String lane = null;
+        ClassQueue classes = null;
         List<String> excludedTags = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<String> only = new ArrayList<>();
@@ -64,6 +69,8 @@ public record TestOptions(
                 excludedTags.add(knownTag(arg.substring(WITHOUT.length())));
             } else if (arg.startsWith(LANE)) {
                 lane = arg.substring(LANE.length());
+            } else if (arg.startsWith(CLASSES)) {
+                classes = new ClassQueue(Path.of(arg.substring(CLASSES.length())));
             } else if (arg.startsWith(ONLY)) {
                 only.add(arg.substring(ONLY.length()));
             } else if (arg.startsWith("-")) {
@@ -76,7 +83,7 @@ public record TestOptions(
         if (tier == null) {
             tier = names.isEmpty() ? TestTier.DEFAULT : TestTier.ALL;
         }
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, only);
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, classes, only);
     }
 
     private static String knownTag(String tag) {
@@ -88,6 +95,6 @@ public record TestOptions(
 
     /** Returns these options for the tests of one lane. */
     public TestOptions inLane(String laneTags, List<String> onlyThese) {
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, onlyThese);
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, classes, onlyThese);
     }
 }

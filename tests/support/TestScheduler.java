@@ -1,5 +1,6 @@
 package support;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,10 @@ public final class TestScheduler {
     /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
     private static final int MAX_RETRIED_SCOPES = 6;
 
-    /** The lanes in the order in which they start. Long ones come first, so that all end at about the same time. */
+    /** Every worker joins this lane when it has no other work, so that all workers end at about the same time. */
+    static final String SHARED_LANE = "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
+
+    /** The lanes in the order in which they start. Long ones come first. */
     public static final List<String> LANES = List.of(
             Tags.README,
             "releases",
@@ -44,10 +48,8 @@ public final class TestScheduler {
             "shapes",
             Tags.KUBERNETES,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
-            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 0,
-            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 1,
-            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.THIRD + 2,
             "screen",
+            SHARED_LANE,
             Tags.WINDOWS);
 
     private final TestOptions options;
@@ -70,18 +72,12 @@ public final class TestScheduler {
         }
 
         if (!SHORT_TIERS.contains(options.tier())) {
-            TestDownloads.fetch(options.tier(), TestExecution.findMethods(options), report::println);
+            TestDownloads.fetch(options.tier(), TestSelection.findMethods(options), report::println);
         }
 
-        List<String> lanes = LANES.stream()
-                .filter(lane -> !TestExecution.findMethods(options.inLane(lane, List.of()))
-                        .isEmpty())
-                .toList();
-        runSideBySide(lanes.stream().filter(lane -> !lane.equals(Tags.WINDOWS)).toList());
+        runSideBySide();
         // Every socket operation passes through Wine's server, so a cluster under Wine needs the whole machine.
-        if (lanes.contains(Tags.WINDOWS)) {
-            runLane(Tags.WINDOWS, args, firstAttempt(Tags.WINDOWS));
-        }
+        runLane(Tags.WINDOWS);
 
         int failedScopes =
                 retryScopesByLane.values().stream().mapToInt(Set::size).sum();
@@ -90,10 +86,13 @@ public final class TestScheduler {
         }
     }
 
-    private void runSideBySide(List<String> lanes) throws Exception {
+    private void runSideBySide() throws Exception {
         Queue<String> withCluster = new ConcurrentLinkedQueue<>();
         Queue<String> others = new ConcurrentLinkedQueue<>();
-        lanes.forEach(lane -> (TestLane.needsCluster(lane) ? withCluster : others).add(lane));
+        LANES.stream()
+                .filter(lane -> !lane.equals(SHARED_LANE) && !lane.equals(Tags.WINDOWS))
+                .forEach(lane -> (TestLane.needsCluster(lane) ? withCluster : others).add(lane));
+        ClassQueue shared = findClasses(SHARED_LANE, List.of());
 
         // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
         int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_PARALLEL_CLUSTERS);
@@ -103,7 +102,7 @@ public final class TestScheduler {
         List<Callable<Void>> workers = new ArrayList<>();
         while (workers.size() < (cores == 1 ? 1 : cores + 1)) {
             List<Queue<String>> queues = workers.size() < clusters ? List.of(withCluster, others) : List.of(others);
-            workers.add(() -> runLanes(queues));
+            workers.add(() -> runLanes(queues, shared));
         }
 
         ExecutorService executor = Executors.newCachedThreadPool();
@@ -116,12 +115,13 @@ public final class TestScheduler {
         }
     }
 
-    private Void runLanes(List<Queue<String>> queues) throws Exception {
+    private Void runLanes(List<Queue<String>> queues, ClassQueue shared) throws Exception {
         for (Queue<String> queue : queues) {
             for (String lane = queue.poll(); lane != null; lane = queue.poll()) {
-                runLane(lane, args, firstAttempt(lane));
+                runLane(lane);
             }
         }
+        runLane(SHARED_LANE, shared, args, firstAttempt(SHARED_LANE));
         return null;
     }
 
@@ -140,13 +140,28 @@ public final class TestScheduler {
         for (Map.Entry<String, Set<String>> lane : retryScopesByLane.entrySet()) {
             report.println("Retrying " + String.join(", ", lane.getValue()) + ".");
             Stream<String> only = lane.getValue().stream().map(scope -> TestOptions.ONLY + scope);
-            runLane(lane.getKey(), Stream.concat(args.stream(), only).toList(), report::addRetry);
+            ClassQueue classes = findClasses(lane.getKey(), List.copyOf(lane.getValue()));
+            runLane(lane.getKey(), classes, Stream.concat(args.stream(), only).toList(), report::addRetry);
         }
     }
 
-    private void runLane(String lane, List<String> laneArgs, Consumer<TestOutcome> outcomes) throws Exception {
+    private ClassQueue findClasses(String lane, List<String> only) throws IOException {
+        return ClassQueue.of(TestSelection.findClasses(options.inLane(lane, only)));
+    }
+
+    private void runLane(String lane) throws Exception {
+        runLane(lane, findClasses(lane, List.of()), args, firstAttempt(lane));
+    }
+
+    private void runLane(String lane, ClassQueue classes, List<String> laneArgs, Consumer<TestOutcome> outcomes)
+            throws Exception {
+        if (classes.isEmpty()) {
+            return;
+        }
+
         long startNanos = System.nanoTime();
-        TestLane.run(lane, laneArgs, outcomes, report::printDetail);
+        Stream<String> queue = Stream.of(TestOptions.CLASSES + classes.directory());
+        TestLane.run(lane, Stream.concat(laneArgs.stream(), queue).toList(), outcomes, report::printDetail);
 
         String name = TestLane.displayName(lane);
         report.printDetail("The lane '" + name + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");

@@ -33,7 +33,7 @@ import support.SaslBroker;
  */
 @Tag("slow")
 @Tag("processes")
-public class ClientLibrariesTest {
+class ClientLibrariesTest {
     private static final String PASSWORD = "Zebra-42-lamp";
     private static final String SECURITY = "org.apache.kafka.common.security.";
     private static final String OAUTH = "sasl.oauthbearer.";
@@ -62,13 +62,6 @@ public class ClientLibrariesTest {
         return commands.entrySet().stream()
                 .map(entry -> Named.of(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
-    }
-
-    /** A set may need other versions of a library than the shared build, and a lane can't download them. */
-    public static void download() throws Exception {
-        for (Named<Set<String>> libraries : librarySets()) {
-            AloneTest.classPath(libraries.getPayload());
-        }
     }
 
     @BeforeAll

@@ -46,7 +46,7 @@ public final class EventSchema {
     private static final Pattern TYPE_HEADING = Pattern.compile("### `([a-z-]+)`");
     private static final String FIELDS_LABEL = "Fields: ";
     private static final String COMMA_OUTSIDE_PARENTHESES = ", (?![^(]*\\))";
-    private static final String TIMESTAMP = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z";
+    private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z");
 
     /** Splitting a row with three columns gives an empty cell first. */
     private static final int CELLS_PER_ROW = 4;
@@ -156,7 +156,7 @@ public final class EventSchema {
 
     static List<String> problems(Map<String, Object> event) throws Exception {
         List<String> problems = new ArrayList<>();
-        if (!(event.get("ts") instanceof String ts) || !ts.matches(TIMESTAMP)) {
+        if (!(event.get("ts") instanceof String ts) || !TIMESTAMP.matcher(ts).matches()) {
             problems.add("ts is not UTC with microseconds");
         }
         if (ContractTest.aliases().stream().noneMatch(alias -> alias.name().equals(event.get("source")))) {

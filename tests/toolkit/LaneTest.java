@@ -5,16 +5,18 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.nio.file.*;
 import java.util.*;
 import java.util.stream.*;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestIdentifier;
 import support.Repository;
-import support.TestExecution;
 import support.TestOptions;
 import support.TestScheduler;
+import support.TestSelection;
 import support.TestTier;
 
 /** Checks the test runner: every test runs in exactly one lane, and in exactly one tier. */
+@Tag("slow")
 class LaneTest {
     @Test
     void aClassOnTheEmbeddedClusterSaysWhichLaneItIsIn() throws Exception {
@@ -52,10 +54,10 @@ class LaneTest {
             TestOptions options = TestOptions.parse(List.of(tier));
             List<String> inLanes = new ArrayList<>();
             for (String lane : TestScheduler.LANES) {
-                inLanes.addAll(TestExecution.findMethods(options.inLane(lane, List.of())));
+                inLanes.addAll(TestSelection.findMethods(options.inLane(lane, List.of())));
             }
 
-            TestExecution.findMethods(options)
+            TestSelection.findMethods(options)
                     .forEach(method -> assertTrue(inLanes.remove(method), "no lane runs " + method));
             assertEquals(List.of(), inLanes, "methods that run in several lanes");
         }
@@ -68,7 +70,7 @@ class LaneTest {
             inTiers.addAll(methods(tier));
         }
 
-        for (TestIdentifier test : TestExecution.findAllMethods()) {
+        for (TestIdentifier test : TestSelection.findAllMethods()) {
             assertTrue(inTiers.remove(test.getUniqueId()), "no tier runs " + test.getUniqueId());
         }
         assertEquals(List.of(), inTiers, "methods that belong to several tiers");
@@ -98,7 +100,7 @@ class LaneTest {
     @Test
     void testsUseOnlyKnownTags() {
         Set<String> unknown = new TreeSet<>();
-        TestExecution.findAllMethods().forEach(test -> test.getTags().forEach(tag -> unknown.add(tag.getName())));
+        TestSelection.findAllMethods().forEach(test -> test.getTags().forEach(tag -> unknown.add(tag.getName())));
         unknown.removeAll(TestTier.Tags.NOT_UNIT);
         unknown.remove(TestTier.Tags.PROCESSES);
 
@@ -108,7 +110,7 @@ class LaneTest {
     /** The runner compiles only the directories that AllTests lists. */
     @Test
     void everyTestFileIsCompiled() throws Exception {
-        Set<String> compiled = TestExecution.findAllMethods().stream()
+        Set<String> compiled = TestSelection.findAllMethods().stream()
                 .map(test -> ((MethodSource) test.getSource().orElseThrow()).getClassName())
                 .collect(Collectors.toSet());
 
@@ -134,6 +136,6 @@ class LaneTest {
     }
 
     private static Set<String> methods(String... args) {
-        return TestExecution.findMethods(TestOptions.parse(List.of(args)));
+        return TestSelection.findMethods(TestOptions.parse(List.of(args)));
     }
 }

@@ -71,6 +71,7 @@ class SourceFormTest {
                     "//RUNTIME_OPTIONS without its reason in the line before");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "tests", "bench", "generators"})
     void sourcesHaveNoWideLinesOrNestedConditionals(String directory) throws Exception {

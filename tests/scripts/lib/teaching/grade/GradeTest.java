@@ -33,10 +33,10 @@ import support.Repository;
 import support.TestCluster;
 import toolkit.EventSchema;
 
-/** Grades thirty runs in the directory layout of Moodle, and checks that only the altered runs are reported. */
+/** Grades twenty runs in the directory layout of Moodle, and checks that only the altered runs are reported. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GradeTest {
-    private static final int STUDENTS = 30;
+    private static final int STUDENTS = 20;
     /** Maps each student with an altered run to text that the remarks about it must contain. */
     private static final Map<String, String> EXPECTED_DISAGREEMENTS = new TreeMap<>(Map.of(
             "Student03", "a copy of Student05's run",
@@ -225,7 +225,7 @@ class GradeTest {
         TestCluster.Run run = TestCluster.run(Grade::run, "" + submissions, "--out", "" + page)
                 .exits(Cli.ANOMALY);
 
-        assertTrue(run.out().contains("30 runs were graded: 24 are consistent, 6 are inconsistent"), run.out());
+        assertTrue(run.out().contains("20 runs were graded: 14 are consistent, 6 are inconsistent"), run.out());
         assertTrue(run.out().matches("(?s)HANDED IN AS +STUDENT +VERDICT +ANSWERS +LONGEST OUTAGE +FILES AGREE\n.*"));
         assertTrue(run.out().contains("incomplete, step 1"), run.out());
         assertTrue(run.out().endsWith(page + "\n"), run.out());

@@ -1,0 +1,54 @@
+package support;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The test classes that a lane has yet to run. Each class is an empty file in a directory, and belongs to the JVM that
+ * deletes the file. Several JVMs can therefore share a lane, and none of them has to search for its tests.
+ */
+public record ClassQueue(Path directory) {
+    /** Creates a queue that lasts until this JVM exits. */
+    static ClassQueue of(Collection<String> classNames) throws IOException {
+        Path directory = Files.createTempDirectory("kraft-lab-lane");
+        directory.toFile().deleteOnExit();
+        for (String name : classNames) {
+            Files.createFile(directory.resolve(name)).toFile().deleteOnExit();
+        }
+        return new ClassQueue(directory);
+    }
+
+    /** Takes the first class in alphabetical order that no other JVM has taken. */
+    Optional<String> take() throws IOException {
+        for (Path file : remaining()) {
+            if (Files.deleteIfExists(file)) {
+                return Optional.of(file.getFileName().toString());
+            }
+        }
+        return Optional.empty();
+    }
+
+    List<String> takeAll() throws IOException {
+        List<String> taken = new ArrayList<>();
+        for (Optional<String> next = take(); next.isPresent(); next = take()) {
+            taken.add(next.get());
+        }
+        return taken;
+    }
+
+    boolean isEmpty() throws IOException {
+        return remaining().isEmpty();
+    }
+
+    private List<Path> remaining() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
+        }
+    }
+}

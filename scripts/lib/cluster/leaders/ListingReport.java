@@ -93,7 +93,9 @@ public final class ListingReport {
                 reporter.say(
                         "The metadata may be frozen, because broker %d doesn't appear to follow an active controller.",
                         listing.broker());
-            case UNKNOWN -> reporter.say("This cluster doesn't show whether its metadata is current.");
+            case UNKNOWN ->
+                reporter.say(
+                        "The cluster doesn't describe a quorum to this client, so the metadata may be out of date.");
             case CURRENT -> {}
         }
 

@@ -28,7 +28,7 @@ record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
         FROZEN,
         /** The metadata is behind or didn't advance, but there is no proof that the quorum is lost. */
         MAYBE_FROZEN,
-        /** The cluster has no metadata log whose offset could show it, as with ZooKeeper. */
+        /** The cluster doesn't describe its quorum to this client, or uses ZooKeeper. */
         UNKNOWN
     }
 
@@ -71,7 +71,9 @@ record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
             case UNSUPPORTED -> Freshness.UNKNOWN;
             // Until the quorum has replied, nothing shows whether even the newest broker is behind.
             case UNKNOWN, NO_LEADER -> Freshness.MAYBE_FROZEN;
-            case ACTIVE, NOT_SHOWN, DENIED, FAILED -> isFollowing ? Freshness.CURRENT : Freshness.MAYBE_FROZEN;
+            case ACTIVE -> isFollowing ? Freshness.CURRENT : Freshness.MAYBE_FROZEN;
+            // A broker that replays a backlog advances too, and only the quorum's offset would reveal that.
+            case NOT_SHOWN, DENIED, FAILED -> isFollowing ? Freshness.UNKNOWN : Freshness.MAYBE_FROZEN;
         };
     }
 }

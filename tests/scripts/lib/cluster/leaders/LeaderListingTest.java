@@ -17,6 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import scripts.WatchLeaders;
 import support.PlantedBrokers;
 import support.TestCluster;
@@ -108,11 +111,32 @@ class LeaderListingTest {
         assertEquals(List.of("maybe-frozen"), freshness());
     }
 
-    @Test
-    void needsNoPermissionToDescribeTheQuorum() throws Exception {
-        brokers.quorumError = Errors.CLUSTER_AUTHORIZATION_FAILED;
+    @ParameterizedTest
+    @EnumSource(names = {"CLUSTER_AUTHORIZATION_FAILED", "UNKNOWN_SERVER_ERROR"})
+    void listsThePartitionsWithoutTheQuorumButDoesNotCallThemCurrent(Errors quorumError) throws Exception {
+        brokers.quorumError = quorumError;
+        brokers.quorumHighWatermark = 1_000_000;
 
-        assertEquals("current", list("--json").exits(0).events().get(0).get("metadata"));
+        assertEquals(List.of("unknown"), freshness());
+    }
+
+    /** Broker 3 has a port of its own, and its view of the ISR differs from that of the bootstrap server. */
+    @ParameterizedTest
+    @CsvSource({"0, 1000, 3", "1000, 0, 2"})
+    void readsTheBrokerWithTheHighestOffset(long offsetOfOthers, long offsetOfThird, int isrSize) throws Exception {
+        try (PlantedBrokers third = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            third.isMetadataAdvancing = true;
+            third.firstMetadataOffset = offsetOfThird;
+            third.proxyPort = OptionalInt.of(brokers.port());
+            third.portOfThird = OptionalInt.of(third.port());
+            brokers.firstMetadataOffset = offsetOfOthers;
+            brokers.portOfThird = third.portOfThird;
+            brokers.isr = List.of(1, 2);
+
+            Map<String, Object> first = list("--json").exits(0).events().get(0);
+
+            assertEquals(isrSize, ((List<?>) first.get("isr")).size(), first.toString());
+        }
     }
 
     @Test

@@ -24,7 +24,8 @@ public final class InputKeys {
     }
 
     public int numberOf(int index) {
-        return outOfTurn.getOrDefault(index, index % count);
+        Integer earlierKey = outOfTurn.get(index);
+        return earlierKey == null ? index % count : earlierKey;
     }
 
     public String nameOf(int index) {

@@ -17,9 +17,14 @@ public record NewestRecords(InputKeys keys, IntPredicate isBad, IntPredicate isO
         BitSet decided = new BitSet();
         int undecided = keys.count;
         for (int index = fed - 1; index >= 0 && undecided > 0; index--) {
+            int key = keys.numberOf(index);
+            if (decided.get(key)) {
+                continue;
+            }
+
             boolean isRight = isInTable.test(index) || isBad.test(index);
-            if (!decided.get(keys.numberOf(index)) && (isRight || !isOptional.test(index))) {
-                decided.set(keys.numberOf(index));
+            if (isRight || !isOptional.test(index)) {
+                decided.set(key);
                 undecided--;
                 if (!isRight) {
                     missing.add(index);

@@ -73,10 +73,13 @@ class Compile {
         WaitNotInLoop\
         """;
 
-    /** These errors of Error Prone concern annotations that neither this code nor its libraries use. */
+    /** These errors of Error Prone concern annotations and libraries that this code doesn't use. */
     private static final String DISABLED_CHECKS = """
-        CheckReturnValue CompileTimeConstant DoNotMock ForOverride FormatStringAnnotation GuardedBy Immutable
-        InlineMeValidator LenientFormatStringValidation MustBeClosedChecker NonFinalCompileTimeConstant RestrictedApi\
+        BanJNDI CheckNotNullMultipleTimes CheckReturnValue CompileTimeConstant DoNotMock ForOverride
+        FormatStringAnnotation GuardedBy Immutable IncompatibleArgumentType InlineMeValidator JUnit3TestNotRun
+        JUnit4TestsNotRunWithinEnclosed JodaToSelf LenientFormatStringValidation MissingTestCall MockitoUsage
+        MustBeClosedChecker NonFinalCompileTimeConstant PrivateSecurityContractProtoAccess ProtoTruthMixedDescriptors
+        RectIntersectReturnValueIgnored RestrictedApi SelfAssertion ShouldHaveEvenArgs UnnecessaryCheckNotNull\
         """;
 
     /** Error Prone checks the sources from which these scripts are assembled. */

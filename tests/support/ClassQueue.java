@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,20 +15,21 @@ import java.util.stream.Stream;
  */
 public record ClassQueue(Path directory) {
     /** Creates a queue that lasts until this JVM exits. */
-    static ClassQueue of(Collection<String> classNames) throws IOException {
+    static ClassQueue of(List<String> classNames) throws IOException {
         Path directory = Files.createTempDirectory("kraft-lab-lane");
         directory.toFile().deleteOnExit();
-        for (String name : classNames) {
+        for (int position = 0; position < classNames.size(); position++) {
+            String name = String.format(Locale.ROOT, "%05d %s", position, classNames.get(position));
             Files.createFile(directory.resolve(name)).toFile().deleteOnExit();
         }
         return new ClassQueue(directory);
     }
 
-    /** Takes the first class in alphabetical order that no other JVM has taken. */
+    /** Takes the first class that no other JVM has taken. */
     Optional<String> take() throws IOException {
         for (Path file : remaining()) {
             if (Files.deleteIfExists(file)) {
-                return Optional.of(file.getFileName().toString());
+                return Optional.of(file.getFileName().toString().split(" ")[1]);
             }
         }
         return Optional.empty();

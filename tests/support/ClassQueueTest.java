@@ -16,6 +16,13 @@ import org.junit.jupiter.api.Test;
 
 class ClassQueueTest {
     @Test
+    void keepsTheOrderOfItsClasses() throws Exception {
+        List<String> classes = List.of("toolkit.LongTest", "scripts.ShortTest");
+
+        assertEquals(classes, ClassQueue.of(classes).takeAll());
+    }
+
+    @Test
     void competingReadersTakeEachClassExactlyOnce() throws Exception {
         List<String> classes =
                 IntStream.range(100, 300).mapToObj(n -> "some.Test" + n).toList();

@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Order;
  * cluster. Classes with the same position run in the order of their names, which makes a failure repeatable.
  */
 public final class TestOrder extends ClassOrderer.OrderAnnotation {
+    /** The class needs no cluster, but takes a minute or more. If it ran last, the other cores would be idle. */
+    public static final int LONG = 0;
+
     /** The class starts only clusters of its own, so it runs first. */
     public static final int BEFORE_SHARED_CLUSTER = 1;
 
@@ -19,6 +22,11 @@ public final class TestOrder extends ClassOrderer.OrderAnnotation {
 
     /** The class leaves the shared cluster stopped, so it runs after the classes without a position. */
     public static final int STOPS_SHARED_CLUSTER = Order.DEFAULT + 1;
+
+    static int positionOf(Class<?> type) {
+        Order order = type.getAnnotation(Order.class);
+        return order == null ? Order.DEFAULT : order.value();
+    }
 
     @Override
     public void orderClasses(ClassOrdererContext context) {

@@ -6,6 +6,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,9 +41,15 @@ public final class TestSelection {
         return select(options).map(test -> test.getUniqueId().toString()).collect(Collectors.toSet());
     }
 
-    /** Returns the names of the top-level classes that contain the selected methods. */
-    static Set<String> findClasses(TestOptions options) {
-        return select(options).map(TestSelection::topLevelClassOf).collect(Collectors.toSet());
+    /** Returns the names of the top-level classes that contain the selected methods, sorted by their position. */
+    static List<String> findClasses(TestOptions options) {
+        return select(options)
+                .map(TestSelection::topLevelClassOf)
+                .distinct()
+                .map(name -> DiscoverySelectors.selectClass(name).getJavaClass())
+                .sorted(Comparator.<Class<?>>comparingInt(TestOrder::positionOf).thenComparing(Class::getName))
+                .map(Class::getName)
+                .toList();
     }
 
     /** Returns every compiled test method, whatever its tags and the name of its class. */

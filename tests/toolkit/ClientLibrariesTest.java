@@ -64,6 +64,19 @@ class ClientLibrariesTest {
                 .toList();
     }
 
+    /** A set that contains another one can't lack a library, so only a conflict of versions could break it. */
+    static List<Named<Set<String>>> extremeSets() throws Exception {
+        List<Named<Set<String>>> sets = librarySets();
+        int largest =
+                sets.stream().mapToInt(set -> set.getPayload().size()).max().orElseThrow();
+        return sets.stream()
+                .filter(set -> set.getPayload().size() == largest
+                        || sets.stream()
+                                .noneMatch(other ->
+                                        other != set && set.getPayload().containsAll(other.getPayload())))
+                .toList();
+    }
+
     @BeforeAll
     static void prepare() throws Exception {
         provider = new OAuthProvider();
@@ -83,8 +96,19 @@ class ClientLibrariesTest {
     }
 
     @ParameterizedTest(name = "{0}")
+    @MethodSource("extremeSets")
+    void theSmallestAndLargestSetsSuffice(Set<String> libraries) throws Exception {
+        assertAuthenticatesAndCompressesInEveryWay(libraries);
+    }
+
+    @Tag("nightly")
+    @ParameterizedTest(name = "{0}")
     @MethodSource("librarySets")
-    void theClientAuthenticatesAndCompressesInEveryWay(Set<String> libraries) throws Exception {
+    void everySetSuffices(Set<String> libraries) throws Exception {
+        assertAuthenticatesAndCompressesInEveryWay(libraries);
+    }
+
+    private static void assertAuthenticatesAndCompressesInEveryWay(Set<String> libraries) throws Exception {
         String allowedUrls = String.join(",", tokenFile.toUri().toString(), provider.tokenUrl(), provider.keysUrl());
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

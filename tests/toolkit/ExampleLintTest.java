@@ -5,22 +5,24 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Examples;
 import support.Repository;
+import support.ScriptLibraries;
 import support.Terminal;
 
 /** Lints and type-checks the example applications and test suites. LintTest covers their JavaScript. */
@@ -37,19 +39,20 @@ class ExampleLintTest {
             "examples/relays/search/kafka_python_transactions.py",
             "examples/test-suites/test_broker_failure.py");
 
-    static List<Path> scripts() throws IOException {
+    static List<Arguments> scripts() throws Exception {
         List<Path> scripts = new ArrayList<>(
                 Examples.scripts("your-application", "published-bugs", "frameworks", "relays", "test-suites"));
         scripts.add(Repository.ROOT.resolve("bench/Frameworks.java"));
-        return scripts;
+        Map<Path, String> libraries = ScriptLibraries.resolve(scripts);
+        return scripts.stream()
+                .map(script -> Arguments.of(script, libraries.get(script)))
+                .toList();
     }
 
     /** The excluded lints concern the libraries' jars and resources that are only closed. */
-    @ParameterizedTest
+    @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
-    void java(Path script, @TempDir Path classes) throws Exception {
-        String libraries = Examples.run("./jbang", "info", "classpath", "--deps-only", script.toString())
-                .strip();
+    void java(Path script, String libraries, @TempDir Path classes) throws Exception {
         ByteArrayOutputStream findings = new ByteArrayOutputStream();
 
         ToolProvider.getSystemJavaCompiler()

@@ -12,13 +12,16 @@ import java.util.regex.*;
 import java.util.stream.*;
 import javax.tools.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Tests that sources have one form, share one text for what is common, and name no machine of ours. */
+@Order(TestOrder.LONG)
 class SourceFormTest {
     private static final Path REPO = Repository.ROOT;
     /** They stand alone; all other scripts are composed through //SOURCES. */

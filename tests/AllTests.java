@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.Timer;
 import java.util.TimerTask;
 import support.Repository;
@@ -42,20 +43,21 @@ class AllTests {
             System.exit(0);
         }
 
-        int methods = TestSelection.findMethods(options).size();
-        if (methods == 0) {
+        Set<String> methods = TestSelection.findMethods(options);
+        if (methods.isEmpty()) {
             System.err.println(
                     "No test matches '" + String.join(" ", args) + "'. '--help' explains how to select tests.");
             System.exit(1);
         }
 
-        TestReport report = new TestReport(System.out, options.verbose(), methods);
-        report.println("Running " + methods + " test methods. '--help' lists the options.");
+        TestReport report = new TestReport(System.out, options.verbose(), methods.size());
+        report.println("Running " + methods.size() + " test methods. '--help' lists the options.");
         Timer progress = printProgressRegularly(report);
 
         new TestScheduler(options, List.of(args), report).run(System.getenv("CI") != null);
 
         progress.cancel();
+        report.requireOutcomes(methods);
         report.writeDurations(Repository.ROOT.resolve(
                 "target/durations/" + options.tier().name().toLowerCase(Locale.ROOT) + ".tsv"));
         report.printSummary();

@@ -23,7 +23,9 @@ kl_brief_jvm+=(-XX:-Use{G1,Parallel,Z,Shenandoah}GC -XX:+UseSerialGC)
 # On Windows, JBang passes a long command in a file, in which javac rejects -J.
 kl_compile_options=(--compile-option=-proc:none)
 if [[ $OSTYPE != msys* && $OSTYPE != cygwin* ]]; then
-  kl_compile_options+=("${kl_brief_jvm[@]/#/--compile-option=-J}" --compile-option=-J-XX:InitialRAMPercentage=5)
+  kl_compile_options+=("${kl_brief_jvm[@]/#/--compile-option=-J}")
+  # Unless its own initial heap of 8 MB is reset, javac ignores the percentage.
+  kl_compile_options+=(--compile-option=-J-XX:Initial{HeapSize=0,RAMPercentage=5})
 fi
 
 # Finds the first jbang on PATH that isn't this launcher or a copy of it.

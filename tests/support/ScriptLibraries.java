@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.core.cli.Jvm;
@@ -18,14 +19,8 @@ public final class ScriptLibraries {
 
     /** Returns each script's class path, without the script's own JAR. */
     public static Map<Path, String> resolve(List<Path> scripts) throws Exception {
-        List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
-        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
-        command.addAll(List.of("-cp", JBangJar.find() + File.pathSeparator + System.getProperty("java.class.path")));
-        command.add(ScriptLibraries.class.getName());
-        scripts.forEach(script -> command.add(script.toString()));
-
-        List<String> lines =
-                Examples.run(command.toArray(String[]::new)).lines().toList();
+        Optional<Path> jar = JBangJar.findIfDownloaded();
+        List<String> lines = jar.isPresent() ? resolveTogether(jar.get(), scripts) : resolveOneByOne(scripts);
         assertEquals(scripts.size(), lines.size(), "JBang should print one line for each script: " + lines);
 
         Map<Path, String> classPaths = new HashMap<>();
@@ -33,6 +28,25 @@ public final class ScriptLibraries {
             classPaths.put(scripts.get(i), lines.get(i));
         }
         return classPaths;
+    }
+
+    private static List<String> resolveTogether(Path jbangJar, List<Path> scripts) throws Exception {
+        List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
+        command.addAll(List.of("-cp", jbangJar + File.pathSeparator + System.getProperty("java.class.path")));
+        command.add(ScriptLibraries.class.getName());
+        scripts.forEach(script -> command.add(script.toString()));
+        return Examples.run(command.toArray(String[]::new)).lines().toList();
+    }
+
+    /** An installed JBang may have any version, so only its command line is reliable. */
+    private static List<String> resolveOneByOne(List<Path> scripts) throws Exception {
+        List<String> lines = new ArrayList<>();
+        for (Path script : scripts) {
+            lines.add(Examples.run("./jbang", "info", "classpath", "--deps-only", script.toString())
+                    .strip());
+        }
+        return lines;
     }
 
     /** Runs {@code jbang info classpath} for each script. JBang isn't among the tests' libraries, hence reflection. */

@@ -13,6 +13,7 @@ import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.input.schema.CodecLibraries;
 import scripts.lib.crashtest.input.schema.SchemaFormat;
+import toolkit.AliasTest;
 
 /**
  * Downloads the programs that only some tests use. This must happen before the lanes start, because a lane's
@@ -49,6 +50,9 @@ public final class TestDownloads {
                         "CrashTestContainerTest")
                 .anyMatch(name -> includesClass(testIds, name))) {
             fetchCodecLibraries(problems);
+        }
+        if (testIds.stream().anyMatch(id -> id.contains("doesWhatItExistsFor"))) {
+            fetchLibrariesOfCommands(problems);
         }
         fetchExamples(testIds, problems);
         if (!isSoak) {
@@ -98,6 +102,16 @@ public final class TestDownloads {
             CodecLibraries.protoc();
         } catch (Cli.Exit e) {
             problems.accept(e.getMessage());
+        }
+    }
+
+    private static void fetchLibrariesOfCommands(Consumer<String> problems) throws InterruptedException {
+        try {
+            AliasTest.download();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception | AssertionError e) {
+            problems.accept("JBang couldn't download the commands' libraries: " + e.getMessage());
         }
     }
 

@@ -43,6 +43,10 @@ public record TestOutcome(
         return new TestOutcome(lane + "/" + id, name, level, status, tests, seconds, retryScope, details);
     }
 
+    String idWithoutLane() {
+        return id.substring(id.indexOf('/') + 1);
+    }
+
     /** Turns a skip into a failure. It isn't retried, because the missing tool would still be missing. */
     public TestOutcome withSkipAsFailure() {
         if (status != Status.SKIPPED) {

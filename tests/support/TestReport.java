@@ -40,8 +40,32 @@ public final class TestReport {
             secondsByClass.merge(outcome.name(), outcome.seconds(), Double::sum);
         }
 
-        outcomesById.put(outcome.id(), outcome);
+        // JUnit's engine reports once for each class of the shared lane, always with the same ID.
+        outcomesById.merge(outcome.id(), outcome, (first, next) -> first.status() == Status.FAILED ? first : next);
         print(outcome);
+    }
+
+    /**
+     * Adds a failure unless each of these methods has an outcome, or belongs to a class that failed or was skipped.
+     *
+     * @param methodIds JUnit's unique IDs
+     */
+    public synchronized void requireOutcomes(Set<String> methodIds) {
+        Set<String> missing = new TreeSet<>(methodIds);
+        for (TestOutcome outcome : outcomesById.values()) {
+            String id = outcome.idWithoutLane();
+            missing.remove(id);
+            if (outcome.status() != Status.PASSED) {
+                missing.removeIf(method -> method.startsWith(id + "/"));
+            }
+        }
+
+        if (!missing.isEmpty()) {
+            String name = "the selection of tests";
+            String problem = missing.size() + " methods didn't run, such as "
+                    + missing.iterator().next();
+            add(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, "", problem));
+        }
     }
 
     /** Records the outcome of a retry. A test is flaky if it passed once and failed once. A skip changes nothing. */

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import support.TestOutcome.Level;
@@ -39,6 +40,28 @@ class TestReportTest {
                         "1 passed, 1 failed, 1 skipped"),
                 summary());
         assertFalse(report.isSuccess());
+    }
+
+    @Test
+    void aLaterOutcomeWithTheSameIdDoesNotHideAFailure() {
+        report.add(outcome("engine", Status.FAILED));
+        report.add(outcome("engine", Status.PASSED));
+
+        assertFalse(report.isSuccess());
+    }
+
+    @Test
+    void aMethodWithoutAnOutcomeFailsTheRunUnlessItsClassWasSkipped() {
+        report.add(outcome("A/ran", Status.PASSED).inLane("lane"));
+        report.add(outcome("A", Status.PASSED).inLane("lane"));
+        report.add(outcome("B", Status.SKIPPED).inLane("lane"));
+
+        report.requireOutcomes(Set.of("A/ran", "B/skipped"));
+        assertTrue(report.isSuccess());
+
+        report.requireOutcomes(Set.of("A/ran", "A/forgotten"));
+        assertFalse(report.isSuccess());
+        assertTrue(output.toString(UTF_8).contains("A/forgotten"));
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public enum TestTier {
     /** The unit tests. They need no cluster, Docker or browser, and are quick. */
     FAST(Tags.UNIT),
-    /** The unit tests and the README's claims. */
+    /** The unit tests and the classic lab. */
     DEFAULT("(" + Tags.UNIT + ") | " + Tags.README),
     /** The tests that CI runs after the default tier. */
     REST("!(" + Tags.UNIT + ") & " + Tags.noneOf(List.of(Tags.README, Tags.NIGHTLY, Tags.WEEKLY, Tags.SOAK))),

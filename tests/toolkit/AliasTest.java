@@ -26,7 +26,7 @@ import toolkit.CommandTable.Row;
 @Tag("shell")
 @AvoidsDefaultPorts
 @Order(TestOrder.BEFORE_SHARED_CLUSTER)
-class AliasTest {
+public class AliasTest {
     /** What starts this test, and what SourceFormTest runs through JBang. */
     private static final Set<String> RUN_ELSEWHERE = Set.of("test", "format");
 
@@ -108,6 +108,13 @@ class AliasTest {
     }
 
     // ---- The class path ----
+
+    /** A command may need other versions of a library than the shared build, and this lane can't download them. */
+    public static void download() throws Exception {
+        for (Path script : SourceFormTest.files()) {
+            AloneTest.classPath(AloneTest.dependencies(script));
+        }
+    }
 
     private static String classPath(Path script) throws Exception {
         Set<Path> sources = new LinkedHashSet<>();

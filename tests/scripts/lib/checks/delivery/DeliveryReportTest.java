@@ -35,7 +35,7 @@ class DeliveryReportTest extends LedgerFixture {
 
         DeliveryVerdict verdict = expect("pass");
 
-        assertMentions(verdict.headline(), "all 2", " t", "once", "in order");
+        assertMentions(verdict.headline(), "all 2", "in t,", "once", "in order");
         assertMentions(verdict.sentence(), "run/p", "2 records", "no record");
         assertEquals(List.of(), verdict.remarks());
         assertEquals(List.of(), verdict.notices());
@@ -56,7 +56,7 @@ class DeliveryReportTest extends LedgerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"run/p/1, no loss", "run/p/1 run/p/1, duplicates", "run/p/1 run/p/9, ledger", ", inconclusive"})
+    @CsvSource({"run/p/1, no loss", "run/p/1 run/p/1, duplicates", "run/p/1 run/p/9, doesn't match", ", inconclusive"})
     void theHeadlineNamesTheResult(String keys, String result) {
         acknowledge(written(true), 1);
         log(0, keys == null ? new String[0] : keys.split(" "));

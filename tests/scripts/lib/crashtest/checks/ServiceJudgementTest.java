@@ -107,8 +107,12 @@ class ServiceJudgementTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"INDETERMINATE, fail, 0, 1", "ACKNOWLEDGED, fail, 1, 0", "FAILED, pass, 0, 0"})
-    void aDualWriteMustNotStopHalfway(Entry.Outcome outcome, String result, long lost, long partial) {
+    @CsvSource({
+        "INDETERMINATE, fail, 0, 1, 1 request that got no response",
+        "ACKNOWLEDGED, fail, 1, 0, 1 of 3 accepted requests",
+        "FAILED, pass, 0, 0, 2 accepted requests"
+    })
+    void aDualWriteMustNotStopHalfway(Entry.Outcome outcome, String result, long lost, long partial, String requests) {
         Event verdict = mirrored(requests(Compare.IDS, "sink", "out"))
                 .feed(2)
                 .outcome('b', outcome)
@@ -120,7 +124,7 @@ class ServiceJudgementTest {
         assertResult(result, verdict);
         assertEquals(lost, verdict.whole("lost"));
         assertEquals(partial, verdict.whole("partial", 0));
-        assertMentions(verdict, "text", "sink and out");
+        assertMentions(verdict, "text", "sink and out", requests);
         assertEquals(0, verdict.whole("duplicated"));
     }
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /** The kinds of advice about a missing call. Each is recognized by its keyword, so that its sentence can change. */
 enum Advice {
     WAIT_FOR_CALL("wait for call"),
-    FAIL_ON_TIMEOUT("timeout"),
+    FAIL_ON_TIMEOUT("as a failure"),
     RETRY("retry"),
     RESPOND_WITH_ERROR("error"),
     KEEP_UNCOMMITTED("unfinished|without committing"),

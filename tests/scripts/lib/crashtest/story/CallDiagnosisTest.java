@@ -29,15 +29,15 @@ class CallDiagnosisTest {
     void aCommitDuringAHoldMayFollowAnInvisibleTimeout() {
         cell("POST", "deliver, hit POST DISCARDED, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "deliver, hit POST DISCARDED, no-thread-waits, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "deliver, hit POST DELAYED, commit, give-up, fault-end")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(FAIL_ON_TIMEOUT);
     }
 
@@ -45,15 +45,15 @@ class CallDiagnosisTest {
     void aWaitingThreadOrAnEarlierCommitRulesOutATimeout() {
         cell("POST", "deliver, hit POST DISCARDED, thread-waits, commit, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
         cell("POST", "deliver, commit, hit POST DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
         cell("POST", "deliver, commit, hit POST FAILED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
     }
 
@@ -61,7 +61,7 @@ class CallDiagnosisTest {
     void aCommitBetweenRetriesIsEarly() {
         cell("POST", "deliver, hit POST FAILED, commit, POST FAILED")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
     }
 
@@ -69,19 +69,19 @@ class CallDiagnosisTest {
     void anEarlyCommitNamesTheUnfinishedCall() {
         cell("OFFSETS POST", "deliver, hit OFFSETS RESPONSE_LOST, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(2)
+                .assertNamesCalls(2, 2)
                 .assertAdvises(WAIT_FOR_CALL);
         cell("INSERT POST", "deliver, commit, hit INSERT DONE, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(2)
+                .assertNamesCalls(2, 2)
                 .assertAdvises(WAIT_FOR_CALL);
         cell("SELECT POST", "deliver, commit, hit SELECT DISCARDED, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
         cell("BEGIN INSERT COMMIT", "deliver, commit, hit BEGIN DONE, crash")
                 .assertCauses(EARLY_COMMIT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertAdvises(WAIT_FOR_CALL);
     }
 
@@ -99,15 +99,15 @@ class CallDiagnosisTest {
     void aCommitAfterGivingUpIgnoresTheTimeout() {
         cell("POST", "deliver, hit POST DELAYED, give-up, commit")
                 .assertCauses(IGNORED_TIMEOUT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertMentions("2.0 s")
                 .assertMentions("offset")
                 .assertAdvises(FAIL_ON_TIMEOUT);
         cell("POST", "hit POST DELAYED, give-up, accept")
                 .assertCauses(IGNORED_TIMEOUT)
-                .assertNamesCalls(1)
+                .assertNamesCalls(1, 1)
                 .assertMentions("2.0 s")
-                .assertMentions("request")
+                .assertMentions("Accept the request")
                 .assertAdvises(FAIL_ON_TIMEOUT);
     }
 
@@ -173,7 +173,7 @@ class CallDiagnosisTest {
                 .assertGivesNoAdvice();
         cell("INSERT POST", "deliver, INSERT, hit POST DISCARDED, crash, deliver, commit")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertNamesCalls(2)
+                .assertNamesCalls(2, 2)
                 .assertAdvises(MARK_LATER);
     }
 
@@ -181,15 +181,15 @@ class CallDiagnosisTest {
     void theAdviceForASkipDependsOnTheTransactions() {
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST FAILED, BEGIN, INSERT, crash")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertNamesCalls(2, 4)
+                .assertNamesCalls(2, 4, 4, 2)
                 .assertAdvises(OUTBOX);
         cell("BEGIN INSERT COMMIT UPDATE", "BEGIN, INSERT, COMMIT, hit UPDATE FAILED, BEGIN, INSERT")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertNamesCalls(2, 4)
+                .assertNamesCalls(2, 4, 2, 4)
                 .assertAdvises(ONE_TRANSACTION);
         cell("SELECT INSERT UPDATE POST", "SELECT, INSERT, UPDATE, hit POST FAILED, INSERT")
                 .assertCauses(SKIPPED_REPETITION)
-                .assertNamesCalls(2, 4)
+                .assertNamesCalls(2, 4, 4)
                 .assertAdvises(MARK_LATER);
     }
 
@@ -206,7 +206,7 @@ class CallDiagnosisTest {
     void anUnacceptedRequestIsHalfDoneOnlyIfACallTookEffect() {
         cell("BEGIN INSERT COMMIT POST", "BEGIN, INSERT, COMMIT, hit POST DISCARDED, no-response, crash")
                 .assertCauses(HALF_DONE)
-                .assertNamesCalls(2, 4)
+                .assertNamesCalls(2, 4, 4, 2)
                 .assertAdvises(OUTBOX);
         cell("POST", "hit POST FAILED, reject").assertUnexplained();
         cell("BEGIN INSERT COMMIT", "BEGIN, INSERT, hit COMMIT FAILED, reject").assertUnexplained();

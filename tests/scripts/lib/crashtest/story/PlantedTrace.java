@@ -230,14 +230,13 @@ final class PlantedTrace {
         return this;
     }
 
-    /** The diagnosis must name exactly these calls, and mention them first in this order. */
+    /** The diagnosis must name exactly these calls in this order, first in its facts and then in its advice. */
     PlantedTrace assertNamesCalls(Integer... numbers) {
         String text = diagnosis().ofLoss().text();
-        List<Integer> named = Pattern.compile("(?i)\\bcall (\\d+)")
+        List<Integer> named = Pattern.compile("(?i)\\b(?:calls?|and) (\\d+)")
                 .matcher(text)
                 .results()
                 .map(call -> Integer.valueOf(call.group(1)))
-                .distinct()
                 .toList();
         assertEquals(List.of(numbers), named, text);
         return this;

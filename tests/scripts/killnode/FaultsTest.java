@@ -445,7 +445,7 @@ class FaultsTest {
             run = TestCluster.run(KillNode::run, node, "--restore", "--start-command", "true", "--timeout", "2s");
             assertEquals(15, run.code(), run.toString());
             assertTrue(
-                    run.err().contains("while waiting for " + NodeSpec.name(id) + " to respond")
+                    run.err().contains("while waiting for " + NodeSpec.name(id) + " to serve this client")
                             && run.out().isEmpty(),
                     run.toString());
             run = TestCluster.run(WatchIsr::run, "--once");

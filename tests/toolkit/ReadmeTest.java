@@ -4,14 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import support.FinishedLab;
+import support.Repository;
 
 /**
- * Checks the README's claim about the classic lab on a real cluster. It needs only Java, so every user's test run
+ * Checks the README, and its claim about the classic lab. It needs only Java, so every user's test run
  * includes it.
  */
 @Tag("readme")
@@ -31,5 +36,23 @@ class ReadmeTest {
         for (String file : List.of("notebook.md", "notebook.ipynb", "report.html")) {
             assertTrue(Files.size(lab.out().resolve(file)) > 0, file);
         }
+    }
+
+    /** JBang corrupts its cache if two of its processes resolve new libraries at the same time. */
+    @Test
+    void aScriptIsPreparedBeforeItRunsBesideAnother() throws Exception {
+        Matcher command = Pattern.compile("(?m)^jbang (?:build )?(\\S+)@kraft-lab(.*)")
+                .matcher(Files.readString(Repository.ROOT.resolve("README.md")));
+        Set<String> prepared = new HashSet<>();
+        int concurrent = 0;
+
+        while (command.find()) {
+            if (command.group(2).contains("| jbang") || command.group(2).endsWith("&")) {
+                assertTrue(prepared.contains(command.group(1)), command.group());
+                concurrent++;
+            }
+            prepared.add(command.group(1));
+        }
+        assertTrue(concurrent > 0, "The README should show a pipeline.");
     }
 }

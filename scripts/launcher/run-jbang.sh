@@ -25,7 +25,7 @@ kl_compile_options=(--compile-option=-proc:none)
 if [[ $OSTYPE != msys* && $OSTYPE != cygwin* ]]; then
   kl_compile_options+=("${kl_brief_jvm[@]/#/--compile-option=-J}")
   # Unless its own initial heap of 8 MB is reset, javac ignores the percentage.
-  kl_compile_options+=(--compile-option=-J-XX:Initial{HeapSize=0,RAMPercentage=5})
+  kl_compile_options+=(--compile-option=-J-XX:InitialHeapSize=0 --compile-option=-J-XX:InitialRAMPercentage=5)
 fi
 
 # Finds the first jbang on PATH that isn't this launcher or a copy of it.

@@ -51,7 +51,7 @@ public class WatchLeaders implements Callable<Integer> {
     @Option(
             names = "--once",
             description = "List each partition's leader, replicas and ISR, and exit. This asks only brokers, and warns"
-                    + " if their metadata is frozen or may be.")
+                    + " if their metadata is frozen, may be frozen, or can't be checked.")
     boolean once;
 
     @Mixin

@@ -2,6 +2,7 @@ package scripts.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -171,23 +172,28 @@ class HealthClaimsTest {
 
     @Test
     void aSecondProcessWithOneIdGetsItsOwnAndIsLaterRetired() throws Exception {
-        configure(4, Port.CLIENT, Port.TLS, Port.INTERNAL);
-        nodes.set(4, "process.roles=broker", "node.id=2");
-        nodes.format(4, clusterId, "");
-        nodes.start(4);
+        // Kafka stops a process that has the active controller's ID, so only a follower can run twice.
+        int follower = leader() == 2 ? 3 : 2;
+        startFourthBrokerAs(follower);
 
-        String advice = HealthAdvice.awaitFault(cluster, "duplicate-id", 2);
+        String advice = HealthAdvice.awaitFault(cluster, "duplicate-id", follower);
         assertTrue(advice.contains("unused node.id") && advice.contains("destroys its data"), advice);
         nodes.kill(4);
-        nodes.set(4, "node.id=4");
-        nodes.deleteLogDirectory(4);
-        nodes.format(4, clusterId, "");
-        nodes.start(4);
+        startFourthBrokerAs(4);
         nodes.awaitBrokers(4);
         cluster.requireNoProblem();
 
         nodes.kill(4);
         HealthAdvice.runCommands(HealthAdvice.awaitFault(overTls, "drained-broker", 4));
+    }
+
+    @Test
+    void aSecondProcessWithTheActiveControllersIdExitsAndLeavesAHealthyCluster() throws Exception {
+        startFourthBrokerAs(leader());
+
+        AssertionError exit = assertThrows(AssertionError.class, () -> nodes.awaitBrokers(4));
+        assertTrue(exit.getMessage().contains("inconsistent with current leader"), exit.getMessage());
+        cluster.requireNoProblem();
     }
 
     @Test
@@ -227,6 +233,14 @@ class HealthClaimsTest {
                 HealthAdvice.setting(HealthAdvice.notesAbout(cluster, "unclean").get(0)));
         TestCluster.await(
                 "no note", () -> HealthAdvice.notesAbout(cluster, "unclean").isEmpty());
+    }
+
+    private void startFourthBrokerAs(int nodeId) throws Exception {
+        configure(4, Port.CLIENT, Port.TLS, Port.INTERNAL);
+        nodes.set(4, "process.roles=broker", "node.id=" + nodeId);
+        nodes.deleteLogDirectory(4);
+        nodes.format(4, clusterId, "");
+        nodes.start(4);
     }
 
     private void configure(int node, Port... listeners) {

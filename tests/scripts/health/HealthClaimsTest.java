@@ -153,7 +153,7 @@ class HealthClaimsTest {
 
     @Test
     void aVoterWithAnEmptyDiskGetsItsVoteBack() throws Exception {
-        int node = leader() % NODES.length + 1;
+        int node = follower();
         nodes.kill(node);
         nodes.deleteLogDirectory(node);
         nodes.format(node, clusterId, "");
@@ -172,8 +172,8 @@ class HealthClaimsTest {
 
     @Test
     void aSecondProcessWithOneIdGetsItsOwnAndIsLaterRetired() throws Exception {
-        // Kafka stops a process that has the active controller's ID, so only a follower can run twice.
-        int follower = leader() == 2 ? 3 : 2;
+        // A second broker with the active controller's ID would exit at once.
+        int follower = follower();
         startFourthBrokerAs(follower);
 
         String advice = HealthAdvice.awaitFault(cluster, "duplicate-id", follower);
@@ -269,6 +269,10 @@ class HealthClaimsTest {
 
     private int leader() throws Exception {
         return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    }
+
+    private int follower() throws Exception {
+        return leader() % NODES.length + 1;
     }
 
     private void setOnOrders(String setting) throws Exception {

@@ -129,15 +129,12 @@ class Compile {
                 units.stream().flatMap(unit -> dependencyLines(unit, trees)).toList());
     }
 
-    /**
-     * Returns the scripts, the tests and the generators. The formatter is left out, because it needs other libraries.
-     */
+    /** Returns the scripts, the tests and the generators. */
     private static List<Path> sources() throws Exception {
         List<Path> sources = new ArrayList<>();
         for (String directory : List.of("scripts", "tests", "generators")) {
             try (Stream<Path> files = Files.walk(Path.of(directory))) {
-                files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("Format.java"))
-                        .forEach(sources::add);
+                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
             }
         }
         return sources;

@@ -54,7 +54,8 @@ final class Compilation {
     }
 
     /**
-     * Returns the jars on the tests' class path and those for scripts/codecs, without the jar of the scripts and tests.
+     * Returns the jars on the tests' class path and those for scripts/codecs and the formatter, without the jar of the
+     * scripts and tests.
      */
     private static String libraries() throws Exception {
         Path testJar = Path.of(Compilation.class
@@ -62,10 +63,16 @@ final class Compilation {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        Stream<String> ofCodecs = Stream.of(SchemaFormat.AVRO, SchemaFormat.PROTOBUF)
+        String ofCodecs = Stream.of(SchemaFormat.AVRO, SchemaFormat.PROTOBUF)
                 .flatMap(format -> CodecLibraries.jars(format).stream())
-                .map(File::toString);
-        return Stream.concat(Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)), ofCodecs)
+                .map(File::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+        String ofFormatter = AloneTest.classPath(ContractTest.header(Path.of("generators/Format.java")).stream()
+                .filter(line -> line.startsWith("//DEPS "))
+                .collect(Collectors.toSet()));
+        String ofTests = System.getProperty("java.class.path");
+        return Stream.of(ofTests, ofCodecs, ofFormatter)
+                .flatMap(classPath -> Stream.of(classPath.split(File.pathSeparator)))
                 .filter(jar -> !Path.of(jar).toAbsolutePath().equals(testJar))
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -17,9 +17,7 @@
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m
 //DESCRIPTION Formats the Java sources, or checks that they are formatted
 
-import com.palantir.javaformat.java.Formatter;
 import com.palantir.javaformat.java.FormatterException;
-import com.palantir.javaformat.java.JavaFormatterOptions;
 import java.io.IOException;
 import java.nio.file.*;
 import java.util.*;
@@ -190,7 +188,7 @@ class Format implements Callable<Integer> {
         for (String before = ""; !before.equals(body); ) {
             before = body;
             try {
-                body = formatter().formatSourceAndFixImports(before);
+                body = FormatterPass.apply(before);
             } catch (FormatterException e) {
                 throw new BadSourceException(file + ":" + e.getMessage());
             }
@@ -206,11 +204,5 @@ class Format implements Callable<Integer> {
             end = lineEnd < 0 ? source.length() : lineEnd + 1;
         }
         return end;
-    }
-
-    private static Formatter formatter() {
-        return Formatter.createFormatter(JavaFormatterOptions.builder()
-                .style(JavaFormatterOptions.Style.PALANTIR)
-                .build());
     }
 }

@@ -16,8 +16,11 @@ final class FormatCache {
     private static final Path FILE = Path.of(System.getProperty("user.home"), ".kraft-lab", "cache", "formatted");
 
     /** The result depends on the JDK's parser and on these sources. The formatter's version is in the first. */
-    private final String rules =
-            read("Format.java") + read("JavadocLines.java") + read("Seal.java") + Runtime.version();
+    private final String rules = read("Format.java")
+            + read("FormatterPass.java")
+            + read("JavadocLines.java")
+            + read("Seal.java")
+            + Runtime.version();
 
     private final Set<String> earlier = new HashSet<>();
     private final Set<String> used = new TreeSet<>();

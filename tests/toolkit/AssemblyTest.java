@@ -31,6 +31,7 @@ class AssemblyTest {
     void createCheckout() throws Exception {
         List<String> copied = List.of(
                 "generators/Format.java",
+                "generators/FormatterPass.java",
                 "generators/JavadocLines.java",
                 "generators/Seal.java",
                 "scripts/lib/core/util/ExitCodes.java");
@@ -135,6 +136,20 @@ class AssemblyTest {
         String error = format().exits(Cli.FAILED).err();
 
         assertTrue(error.contains(advice), error);
+    }
+
+    /** The formatter skips its slowest step unless a string needs it, and the rest of these files is in order. */
+    @Test
+    void aLongStringIsWrappedAndATextBlockIsIndented() throws Exception {
+        String wide = "scripts/Wide.java";
+        String block = "scripts/Block.java";
+        write(wide, "class Wide {\n    String text =\n            \"" + "word ".repeat(30) + "\";\n}\n");
+        write(block, "class Block {\n    String text = \"\"\"\n                 line\n                 \"\"\";\n}\n");
+
+        AloneTest.jbang(checkout, "format", wide, block).exits(Cli.OK);
+
+        assertTrue(read(wide).lines().allMatch(line -> line.length() <= 120), read(wide));
+        assertEquals("class Block {\n    String text = \"\"\"\n        line\n        \"\"\";\n}\n", read(block));
     }
 
     private TestCluster.Run format(String... options) throws Exception {

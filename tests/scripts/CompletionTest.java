@@ -80,11 +80,15 @@ class CompletionTest {
         return complete(Map.of(), line);
     }
 
-    /** Completes at the end of a line, split into words as bash splits it. */
     private static List<String> complete(Map<String, String> environment, String line) throws Exception {
+        return complete(environment, "", line);
+    }
+
+    /** Runs the setup commands, and completes at the end of a line, split into words as bash splits it. */
+    private static List<String> complete(Map<String, String> environment, String setup, String line) throws Exception {
         return bash(
                         environment,
-                        "COMP_LINE='" + line + "' COMP_POINT=" + line.length()
+                        setup + "\nCOMP_LINE='" + line + "' COMP_POINT=" + line.length()
                                 + "\n_kraft_lab\nprintf '%s\\n' \"${COMPREPLY[@]}\"")
                 .stream()
                 .filter(l -> !l.isEmpty())
@@ -218,32 +222,23 @@ class CompletionTest {
     void nodesTopicsAndPartitionsOfTheClusterAreOffered() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("completed_topic", "--if-not-exists", "--partitions", "2");
-        TestCluster.await(
-                "an answer within the second that it has",
-                () -> complete("./jbang perf --topic compl").equals(List.of("completed_topic")));
-        offered(
-                () -> complete(
+
+        assertEquals(List.of("completed_topic"), completePatiently(Map.of(), "./jbang perf --topic compl"));
+        assertEquals(
+                List.of("completed_topic"),
+                completePatiently(
                         Map.of("KAFKA_BOOTSTRAP", "localhost:1"),
-                        "./jbang watch-isr -b " + Cli.Common.LAB_NODES + " --topic compl"),
-                "completed_topic");
-        offered(() -> complete("./jbang kill-node leader:compl"), "completed_topic-0", "completed_topic-1");
-        offered(
-                () -> complete("./jbang kill-node --data-dir " + TestCluster.DATA + " --mode stop "),
-                "1",
-                "kafka01",
-                "2",
-                "kafka02",
-                "3",
-                "kafka03",
-                "controller",
-                "random",
-                "all",
-                "leader:");
-        offered(
-                () -> complete("./jbang start-node --data-dir " + TestCluster.DATA + " k"),
-                "kafka01",
-                "kafka02",
-                "kafka03");
+                        "./jbang watch-isr -b " + Cli.Common.LAB_NODES + " --topic compl"));
+        assertEquals(
+                List.of("completed_topic-0", "completed_topic-1"),
+                completePatiently(Map.of(), "./jbang kill-node leader:compl"));
+        assertEquals(
+                List.of("1", "kafka01", "2", "kafka02", "3", "kafka03", "controller", "random", "all", "leader:"),
+                completePatiently(Map.of(), "./jbang kill-node --data-dir " + TestCluster.DATA + " --mode stop "));
+        assertEquals(
+                List.of("kafka01", "kafka02", "kafka03"),
+                completePatiently(Map.of(), "./jbang start-node --data-dir " + TestCluster.DATA + " k"));
+
         assertEquals(List.of("2"), bash(Map.of(), """
             java() { :; }
             unset SECONDS; SECONDS=100 # This stops the clock of the shell.
@@ -253,15 +248,14 @@ class CompletionTest {
             """), "asked again after five seconds, and not before");
     }
 
-    /** Retries, because on a busy machine the cluster may not answer within the one second allowed. */
-    private static void offered(java.util.concurrent.Callable<List<String>> asked, String... wanted) throws Exception {
-        List<String> last = new ArrayList<>();
-        TestCluster.await(List.of(wanted) + " are offered", () -> {
-            last.clear();
-            last.addAll(asked.call());
-            return last.equals(List.of(wanted)) || !last.isEmpty();
-        });
-        assertEquals(List.of(wanted), last);
+    /** Completes a line with a longer timeout, because on a busy machine a new JVM needs more than the usual second. */
+    private static List<String> completePatiently(Map<String, String> environment, String line) throws Exception {
+        String usual = Files.readString(script);
+        String patient = usual.replace(" --timeout 1s ", " " + TestCluster.PATIENT + " ");
+        assertNotEquals(usual, patient, "The script no longer limits its query to a second.");
+
+        Path file = Files.writeString(TestCluster.HOME.resolve("patient-completion.bash"), patient);
+        return complete(environment, "source '" + file + "'", line);
     }
 
     // ---- With the Tab key ----

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +47,9 @@ class MessageBundlesTest {
                     "\\[\\[(" + KEY + ")]]")
             .map(Pattern::compile)
             .toList();
+
+    /** The search takes seconds, and two tests need it. */
+    private static final Map<Path, List<String>> KEYS_BY_FILE = new HashMap<>();
 
     /** Returns the path of each bundle without the language and the extension. */
     static List<Path> bundles() throws IOException {
@@ -118,8 +123,15 @@ class MessageBundlesTest {
     private static Set<String> keysInFiles(String nameRegex) throws IOException {
         Set<String> keys = new TreeSet<>();
         for (Path file : files(nameRegex)) {
-            String source = Files.readString(file);
-            KEY_USES.forEach(use -> keys.addAll(find(use, source)));
+            if (!KEYS_BY_FILE.containsKey(file)) {
+                String source = Files.readString(file);
+                KEYS_BY_FILE.put(
+                        file,
+                        KEY_USES.stream()
+                                .flatMap(use -> find(use, source).stream())
+                                .toList());
+            }
+            keys.addAll(KEYS_BY_FILE.get(file));
         }
         return keys;
     }

@@ -49,6 +49,19 @@ public class TestLane {
             INIT,
             "lane");
 
+    /**
+     * Turns on the optimizing compiler, which costs most tests more CPU time than it saves. With its default limits for
+     * inlining and loops, it would use up much of the simulations' gain, too.
+     */
+    private static final List<String> OPTIMIZING_COMPILER = List.of(
+            "-XX:CompilationMode=default",
+            "-XX:TieredStopAtLevel=4",
+            "-XX:MaxInlineLevel=7",
+            "-XX:FreqInlineSize=80",
+            "-XX:InlineSmallCode=600",
+            "-XX:LoopOptsCount=5",
+            "-XX:LoopUnrollLimit=0");
+
     private static final List<TestLane> STARTED = new ArrayList<>();
     /** Whether the tests are being ended, so that no lane starts any more. */
     private static boolean ending;
@@ -110,9 +123,11 @@ public class TestLane {
     private static TestLane start(String lane, List<String> args) throws IOException, InterruptedException {
         boolean isIsolated = Tags.CLUSTER.contains(lane) && canIsolate();
         List<String> command = new ArrayList<>(isIsolated ? ISOLATED : List.of());
-        // Even the tests that compute end before the optimizing compiler would pay, and the brokers need the cores.
         command.addAll(ChildArchive.java());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        if (lane.equals(TestScheduler.SIMULATION_LANE)) {
+            command.addAll(OPTIMIZING_COMPILER);
+        }
         command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
         command.addAll(List.of("AllTests", TestOptions.LANE + lane));
         command.addAll(args);
@@ -123,7 +138,9 @@ public class TestLane {
         // The tests expect advice for the launcher, even if an installed JBang started them.
         builder.environment().putIfAbsent("KRAFT_LAB_LAUNCHER", "./jbang");
         // Other lanes must not mistake the containers of the Docker lane for their own cluster.
-        if (Tags.CLUSTER.contains(lane) || lane.equals(TestScheduler.SHARED_LANE)) {
+        if (Tags.CLUSTER.contains(lane)
+                || lane.equals(TestScheduler.SHARED_LANE)
+                || lane.equals(TestScheduler.SIMULATION_LANE)) {
             builder.environment().put("DOCKER_HOST", "unix:///no/engine/in/this/lane");
         }
 

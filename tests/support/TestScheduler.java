@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -32,8 +33,11 @@ public final class TestScheduler {
     /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
     private static final int MAX_RETRIED_SCOPES = 6;
 
+    /** The JVM of this lane computes for minutes, so it is the only one that uses the optimizing compiler. */
+    static final String SIMULATION_LANE = Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
+
     /** Every worker joins this lane when it has no other work, so that all workers end at about the same time. */
-    static final String SHARED_LANE = "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
+    static final String SHARED_LANE = "!" + Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
 
     /** The lanes in the order in which they start. Long ones come first. */
     public static final List<String> LANES = List.of(
@@ -48,6 +52,7 @@ public final class TestScheduler {
             "shapes",
             Tags.KUBERNETES,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
+            SIMULATION_LANE,
             "screen",
             SHARED_LANE,
             Tags.WINDOWS);
@@ -98,11 +103,30 @@ public final class TestScheduler {
         int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_PARALLEL_CLUSTERS);
         int clusters = TestLane.canIsolate() ? cores : 1;
 
-        // One further worker uses the time in which the clusters wait for Kafka's timeouts.
+        CountDownLatch clusterWorkers = new CountDownLatch(clusters);
         List<Callable<Void>> workers = new ArrayList<>();
-        while (workers.size() < (cores == 1 ? 1 : cores + 1)) {
-            List<Queue<String>> queues = workers.size() < clusters ? List.of(withCluster, others) : List.of(others);
-            workers.add(() -> runLanes(queues, shared));
+        while (workers.size() < clusters) {
+            workers.add(() -> {
+                try {
+                    runLanes(withCluster);
+                } finally {
+                    clusterWorkers.countDown();
+                }
+                return runWithoutCluster(others, shared);
+            });
+        }
+
+        if (cores > 1) {
+            // One worker more than cores uses the time in which the clusters wait for Kafka's timeouts.
+            while (workers.size() < cores + 1) {
+                workers.add(() -> runWithoutCluster(others, shared));
+            }
+
+            // Many of the remaining tests only wait for a timeout, so they leave room for yet another worker.
+            workers.add(() -> {
+                clusterWorkers.await();
+                return runWithoutCluster(others, shared);
+            });
         }
 
         ExecutorService executor = Executors.newCachedThreadPool();
@@ -115,12 +139,14 @@ public final class TestScheduler {
         }
     }
 
-    private Void runLanes(List<Queue<String>> queues, ClassQueue shared) throws Exception {
-        for (Queue<String> queue : queues) {
-            for (String lane = queue.poll(); lane != null; lane = queue.poll()) {
-                runLane(lane);
-            }
+    private void runLanes(Queue<String> lanes) throws Exception {
+        for (String lane = lanes.poll(); lane != null; lane = lanes.poll()) {
+            runLane(lane);
         }
+    }
+
+    private Void runWithoutCluster(Queue<String> lanes, ClassQueue shared) throws Exception {
+        runLanes(lanes);
         runLane(SHARED_LANE, shared, args, firstAttempt(SHARED_LANE));
         return null;
     }

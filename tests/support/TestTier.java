@@ -36,6 +36,9 @@ public enum TestTier {
         /** The test starts many processes. This tag only selects a lane, so a unit test may have it. */
         public static final String PROCESSES = "processes";
 
+        /** The test simulates many runs without starting a process. This tag only selects a lane, too. */
+        public static final String SIMULATION = "simulation";
+
         /** The test needs the Kubernetes cluster of {@link TestKubernetes}. */
         public static final String KUBERNETES = "kubernetes";
 

@@ -14,14 +14,17 @@ import java.util.stream.*;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.internals.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Jvm;
 import support.Repository;
+import support.TestOrder;
 
 /** Proves that compared commands run with the same JVM options, and that no JVM warns about native code. */
 @Tag("slow")
+@Order(TestOrder.LONG)
 class JvmOptionsTest {
     private static final String NATIVE = "--enable-native-access=ALL-UNNAMED";
 

@@ -102,7 +102,7 @@ class LaneTest {
         Set<String> unknown = new TreeSet<>();
         TestSelection.findAllMethods().forEach(test -> test.getTags().forEach(tag -> unknown.add(tag.getName())));
         unknown.removeAll(TestTier.Tags.NOT_UNIT);
-        unknown.remove(TestTier.Tags.PROCESSES);
+        unknown.removeAll(Set.of(TestTier.Tags.PROCESSES, TestTier.Tags.SIMULATION));
 
         assertEquals(Set.of(), unknown);
     }

@@ -23,6 +23,7 @@ import scripts.lib.clients.witness.SimulatedCluster.SendResult;
  * unique key in that format, so the check must count lost and duplicate records exactly.
  */
 @Tag("slow")
+@Tag("simulation")
 class ProducerLedgerSimulationTest {
     private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "1000"));
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the witness ledger and the delivery checks against randomly generated scenarios. */
 @Tag("slow")
+@Tag("simulation")
 class WitnessSimulationTest {
     private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "2500"));
 

@@ -32,6 +32,7 @@ class RestartModelTest {
     }
 
     @Tag("slow")
+    @Tag("simulation")
     @ParameterizedTest
     @EnumSource
     void neverApprovesAHarmfulRestartInThousandsOfClusters(View view) {

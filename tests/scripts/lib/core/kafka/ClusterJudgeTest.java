@@ -24,6 +24,7 @@ class ClusterJudgeTest {
     }
 
     @Tag("slow")
+    @Tag("simulation")
     @Test
     void theJudgementIsRightInHundredsOfTimelines() {
         checkSeeds(SLOW_SEEDS);

@@ -82,6 +82,7 @@ class CrashTestSimulationTest {
     }
 
     @Tag("slow")
+    @Tag("simulation")
     @Test
     void everyVerdictMatchesTheTruth(@TempDir Path directory) throws Exception {
         Set<String> verdicts = checkSeeds(SEEDS, directory);

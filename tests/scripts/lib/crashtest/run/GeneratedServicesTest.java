@@ -44,6 +44,7 @@ class GeneratedServicesTest {
     }
 
     @Tag("slow")
+    @Tag("simulation")
     @Test
     void furtherServicesAgreeWithTheirOwnRecords() {
         checkSeeds(10, 200);
@@ -73,6 +74,7 @@ class GeneratedServicesTest {
     }
 
     @Tag("soak")
+    @Tag("simulation")
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void tenThousandServicesAgreeWithTheirOwnRecords() {

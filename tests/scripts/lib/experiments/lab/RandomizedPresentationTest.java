@@ -49,6 +49,7 @@ import support.TestCluster;
  * {@code KRAFT_LAB_TRIALS} to try more seeds.
  */
 @Tag("slow")
+@Tag("simulation")
 class RandomizedPresentationTest {
     private static final int SEEDS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "60"));
     private static final double TROUBLE_RATE = 0.1;

@@ -21,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,9 +31,11 @@ import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.model.FaultTask;
 import support.PlantedBrokers;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Checks which observations confirm that the user's kill command has affected a node. */
 @Tag("slow")
+@Order(TestOrder.LONG)
 class KillEvidenceTest {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 

@@ -248,6 +248,19 @@ class CompletionTest {
             """), "asked again after five seconds, and not before");
     }
 
+    /** On a busy machine, this test may start many JVMs before one of them gets a response in time. */
+    @Tag("screen")
+    @Tag("nightly")
+    @Test
+    void theUsualTimeoutSufficesForATopic() throws Exception {
+        TestCluster.healthy();
+        TestCluster.createTopic("completed_topic", "--if-not-exists", "--partitions", "2");
+
+        TestCluster.await(
+                "the topic is offered",
+                () -> complete("./jbang perf --topic compl").equals(List.of("completed_topic")));
+    }
+
     /** Completes a line with a longer timeout, because on a busy machine a new JVM needs more than the usual second. */
     private static List<String> completePatiently(Map<String, String> environment, String line) throws Exception {
         String usual = Files.readString(script);

@@ -6,8 +6,9 @@ import com.palantir.javaformat.java.RemoveUnusedImports;
 import com.palantir.javaformat.java.StringWrapper;
 
 /**
- * Runs palantir-java-format once. Its last step wraps long strings and indents text blocks, and formats the whole file
- * twice more even if it changes nothing. This class therefore runs that step only if a string needs it.
+ * A faster form of {@link Formatter#formatSourceAndFixImports}. That method's last step wraps long strings and indents
+ * text blocks, and formats the whole file twice more even if it changes nothing. This class repeats the earlier steps,
+ * and calls the method only if a string needs to change. Compare the steps when you upgrade the library.
  */
 final class FormatterPass {
     private static final JavaFormatterOptions OPTIONS = JavaFormatterOptions.builder()

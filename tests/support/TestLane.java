@@ -50,8 +50,8 @@ public class TestLane {
             "lane");
 
     /**
-     * Turns on the optimizing compiler, which costs most tests more CPU time than it saves. With its default limits for
-     * inlining and loops, it would use up much of the simulations' gain, too.
+     * Turns on the optimizing compiler, which costs most tests more CPU time than it saves. The lower limits for
+     * inlining and loops shorten the compilation.
      */
     private static final List<String> OPTIMIZING_COMPILER = List.of(
             "-XX:CompilationMode=default",

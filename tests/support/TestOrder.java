@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Order;
  * cluster. Classes with the same position run in the order of their names, which makes a failure repeatable.
  */
 public final class TestOrder extends ClassOrderer.OrderAnnotation {
-    /** The class needs no cluster, but takes long. If it ran last, the other cores would be idle. */
+    /** The class needs no cluster, but takes a long time. If it ran last, the other cores would be idle. */
     public static final int LONG = 0;
 
     /** The class starts only clusters of its own, so it runs first. */

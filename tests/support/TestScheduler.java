@@ -33,7 +33,7 @@ public final class TestScheduler {
     /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
     private static final int MAX_RETRIED_SCOPES = 6;
 
-    /** The JVM of this lane computes for minutes, so it is the only one that uses the optimizing compiler. */
+    /** The JVM of this lane computes for minutes, so it uses the optimizing compiler. */
     static final String SIMULATION_LANE = Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
 
     /** Every worker joins this lane when it has no other work, so that all workers end at about the same time. */
@@ -117,12 +117,14 @@ public final class TestScheduler {
         }
 
         if (cores > 1) {
-            // One worker more than cores uses the time in which the clusters wait for Kafka's timeouts.
+            // With one worker more than cores, the CPU stays busy while the clusters wait for Kafka's timeouts.
             while (workers.size() < cores + 1) {
                 workers.add(() -> runWithoutCluster(others, shared));
             }
+        }
 
-            // Many of the remaining tests only wait for a timeout, so they leave room for yet another worker.
+        // Once the clusters have stopped, the tests that wait for timeouts would leave the cores idle.
+        if (cores > 1 && options.names().isEmpty() && options.tier() != TestTier.FAST) {
             workers.add(() -> {
                 clusterWorkers.await();
                 return runWithoutCluster(others, shared);

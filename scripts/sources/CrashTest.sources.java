@@ -12,8 +12,10 @@
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
+//SOURCES ../lib/core/os/DockerProxies.java
 //SOURCES ../lib/core/os/DumpSignals.java
 //SOURCES ../lib/core/os/ProcessTree.java
+//SOURCES ../lib/core/os/ServerProbe.java
 //SOURCES ../lib/crashtest/app/Launch.java
 //SOURCES ../lib/crashtest/app/Observation.java
 //SOURCES ../lib/crashtest/app/StallWatch.java

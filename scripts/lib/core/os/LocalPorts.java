@@ -4,13 +4,12 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.util.List;
 
 /** Finds out whether a local port is in use by connecting to it. */
 public final class LocalPorts {
     /** Windows takes seconds to report that a port is closed, but a listener accepts a connection at once. */
-    private static final int CONNECT_TIMEOUT_MS = 200;
+    static final int CONNECT_TIMEOUT_MS = 200;
 
     private static final List<String> LOOPBACK_ADDRESSES = List.of("127.0.0.1", "::1");
 
@@ -28,22 +27,7 @@ public final class LocalPorts {
         }
     }
 
-    /** Returns true if a server keeps a connection open. Docker accepts one for a closed port too, and then ends it. */
-    public static boolean isServed(InetSocketAddress address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(address, CONNECT_TIMEOUT_MS);
-            socket.setSoTimeout(CONNECT_TIMEOUT_MS);
-            try {
-                return socket.getInputStream().read() >= 0;
-            } catch (SocketTimeoutException stillOpen) {
-                return socket.getLocalPort() != address.getPort();
-            }
-        } catch (IOException closed) {
-            return false;
-        }
-    }
-
-    private static boolean answers(InetSocketAddress address) {
+    static boolean answers(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
             socket.connect(address, CONNECT_TIMEOUT_MS);
 

@@ -172,7 +172,7 @@ public final class TcpSockets {
     }
 
     /** The JDK cuts a command line short, and a broker's main class comes after a long class path. */
-    private static String commandLineOf(ProcessHandle process) {
+    static String commandLineOf(ProcessHandle process) {
         return LocalProcess.readProcFile(process, "cmdline").replace('\0', ' ');
     }
 }

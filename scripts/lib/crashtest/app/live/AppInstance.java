@@ -15,8 +15,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.os.Program;
+import scripts.lib.core.os.ServerProbe;
 import scripts.lib.core.util.Await;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Launch;
@@ -126,7 +126,7 @@ final class AppInstance implements Instance {
     /** An application with HTTP input is ready once its port is open. Call this several times a second. */
     void probePort(HttpInput input) {
         Program probed = process;
-        if (probed != null && !traffic.isReady && LocalPorts.isServed(input.address(number))) {
+        if (probed != null && !traffic.isReady && ServerProbe.isServed(input.address(number))) {
             synchronized (this) {
                 if (process == probed) {
                     traffic.onResume();

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.LocalPorts;
+import scripts.lib.core.os.ServerProbe;
 import scripts.lib.crashtest.calls.ServerAddress;
 
 /** The value of one --dependency option. */
@@ -49,7 +49,7 @@ public record DeclaredDependency(String name, ServerAddress address) {
     }
 
     boolean isServed() {
-        return address.resolve().stream().anyMatch(LocalPorts::isServed);
+        return address.resolve().stream().anyMatch(ServerProbe::isServed);
     }
 
     /**

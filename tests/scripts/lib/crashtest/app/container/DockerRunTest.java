@@ -19,7 +19,7 @@ import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.LocalPorts;
+import scripts.lib.core.os.ServerProbe;
 
 class DockerRunTest {
     private static Optional<DockerRun> parse(String line) {
@@ -60,7 +60,7 @@ class DockerRunTest {
                     TcpProxy closed = new TcpProxy(
                             new ProxyAccess(loopback, "", bridge.admits()), address, () -> Optional.of(Tap.NONE));
                     Socket outsider = new Socket()) {
-                assertTrue(LocalPorts.isServed(new InetSocketAddress(loopback, open.port())));
+                assertTrue(ServerProbe.isServed(new InetSocketAddress(loopback, open.port())));
                 outsider.setSoTimeout(60_000);
                 assertThrows(SocketException.class, () -> {
                     outsider.connect(new InetSocketAddress(loopback, closed.port()));

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +145,22 @@ class CrashTestUsageTest {
     @Test
     void sendsNoRequestToAServerThatIsAlreadyRunning() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertRefused(
+                    "--input-url http://127.0.0.1:" + server.getLocalPort() + "/ --output out -- sh",
+                    "already running");
+        }
+    }
+
+    /** Docker's proxy does this while another container is still starting. */
+    @Test
+    void aPortIsTakenEvenIfItsServerClosesEachConnection() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            new Thread(new FutureTask<>(() -> {
+                        server.accept().close();
+                        return null;
+                    }))
+                    .start();
+
             assertRefused(
                     "--input-url http://127.0.0.1:" + server.getLocalPort() + "/ --output out -- sh",
                     "already running");

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the container behind a published port. On Linux, Docker starts a docker-proxy process for each such port, and
- * any user may read both addresses from its command line.
+ * Finds the container behind a published port. On Linux, Docker by default starts a docker-proxy process for each
+ * published address, whose command line also has the container's address.
  */
 final class DockerProxies {
     private static final Pattern COMMAND_LINE = Pattern.compile("docker-proxy -proto tcp"
@@ -45,11 +45,17 @@ final class DockerProxies {
 
     private static boolean covers(InetSocketAddress listener, InetSocketAddress published) {
         InetAddress host = listener.getAddress();
-        boolean isWildcard = host != null && host.isAnyLocalAddress() && LocalMachine.isLocal(published);
-        return isWildcard ? listener.getPort() == published.getPort() : listener.equals(published);
+        if (host == null || !host.isAnyLocalAddress()) {
+            return listener.equals(published);
+        }
+
+        // Docker starts separate proxies for IPv4 and IPv6.
+        return listener.getPort() == published.getPort()
+                && LocalMachine.isLocal(published)
+                && host.getAddress().length == published.getAddress().getAddress().length;
     }
 
-    /** A rootless or nested engine has its own network namespace, whose containers this process can't reach. */
+    /** Returns false for the proxy of a rootless or nested engine, whose port is in another network namespace. */
     private static boolean listensInThisNetwork(ProcessHandle process, int port) {
         Set<String> inodes = TcpSockets.inNetworkOf(process.pid()).stream()
                 .filter(socket -> socket.isListening() && socket.local().getPort() == port)

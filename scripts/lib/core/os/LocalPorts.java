@@ -3,6 +3,7 @@ package scripts.lib.core.os;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.List;
 
@@ -27,8 +28,9 @@ public final class LocalPorts {
         }
     }
 
-    static boolean answers(InetSocketAddress address) {
-        try (Socket socket = new Socket()) {
+    /** Returns true if any process accepts a connection, even if it closes it at once. */
+    public static boolean answers(InetSocketAddress address) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(address, CONNECT_TIMEOUT_MS);
 
             // TCP can connect a socket to itself if the system picks the same port for the client.

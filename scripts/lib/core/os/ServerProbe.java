@@ -15,7 +15,10 @@ public final class ServerProbe {
 
     private ServerProbe() {}
 
-    /** Returns true if a server sends a greeting, or keeps the connection open. */
+    /**
+     * Returns true if a server sends a greeting, or keeps the connection open. Docker's proxy can take seconds to close
+     * a connection that it can't forward, so its silence doesn't count.
+     */
     public static boolean isServed(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
             socket.connect(address, LocalPorts.CONNECT_TIMEOUT_MS);
@@ -23,15 +26,16 @@ public final class ServerProbe {
             try {
                 return socket.getInputStream().read() >= 0;
             } catch (SocketTimeoutException stillOpen) {
-                return socket.getLocalPort() != address.getPort() && !isOnlyPublished(address);
+                boolean isConnectedToItself = socket.getLocalPort() == address.getPort();
+                return !isConnectedToItself && !isOnlyPublished(address);
             }
         } catch (IOException closed) {
             return false;
         }
     }
 
-    /** Docker's proxy can take seconds to close a connection that it can't forward, so this asks the container. */
-    private static boolean isOnlyPublished(InetSocketAddress address) {
+    /** Returns true if Docker forwards the address to a container that doesn't accept a direct connection. */
+    public static boolean isOnlyPublished(InetSocketAddress address) {
         List<InetSocketAddress> targets = DockerProxies.targetsOf(address);
         return !targets.isEmpty() && targets.stream().noneMatch(LocalPorts::answers);
     }

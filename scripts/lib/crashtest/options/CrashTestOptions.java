@@ -34,7 +34,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.os.LocalPorts;
-import scripts.lib.core.os.ServerProbe;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.RunPlan;
@@ -360,7 +359,7 @@ public final class CrashTestOptions {
         for (int instance = 1; instance <= instances; instance++) {
             InetSocketAddress address = http.address(instance);
             require(
-                    !ServerProbe.isServed(address),
+                    !LocalPorts.answers(address),
                     "A server is already running on port " + address.getPort() + ", and would get the requests of"
                             + " --input-url. Stop it, because crash-test starts the application itself.");
         }

@@ -39,9 +39,18 @@ final class AppRegistry {
 
     /** Returns the server that a proxy must lead to, if the registry can have a proxy. */
     Optional<InetSocketAddress> reach() {
+        return asDependency().map(dependency -> dependency.reach(Cli.INCOMPLETE));
+    }
+
+    /** Returns the user's own registry, if it can have a proxy. */
+    Optional<DeclaredDependency> ownServer() {
+        return asDependency().filter(dependency -> server.isEmpty());
+    }
+
+    private Optional<DeclaredDependency> asDependency() {
         return url.filter(own -> setup.hasProxy())
                 .map(own -> new ServerAddress(own.getHost(), own.getPort() < 0 ? HTTP_PORT : own.getPort()))
-                .map(address -> new DeclaredDependency(RegistrySetup.NAME, address).reach(Cli.INCOMPLETE));
+                .map(address -> new DeclaredDependency(RegistrySetup.NAME, address));
     }
 
     /** Returns the registry's URL, with the address of a proxy if there is one. */

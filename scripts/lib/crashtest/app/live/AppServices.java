@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,15 +107,23 @@ final class AppServices {
         return builder;
     }
 
-    /** Waits for the servers, which the setup command or a companion may have started, and gives each a proxy. */
-    void startProxies(RunningApp app) throws Exception {
-        Calls calls = app.state().calls;
+    /** Waits for the servers, which the setup command, a companion or a container may still be starting. */
+    void awaitServers(RunningApp app) throws Exception {
+        List<DeclaredDependency> servers = new ArrayList<>(setup.services().dependencies());
+        registry.ownServer().ifPresent(servers::add);
+
         boolean mayStartLate = setupProcesses.isPresent() || !companions.isEmpty();
-        for (DeclaredDependency declared : setup.services().dependencies()) {
-            if (mayStartLate) {
-                String subject = "the dependency " + declared.name() + " to accept connections";
-                new AppWaits(app).await(subject, setup.startupTimeout(), declared::isServed);
+        for (DeclaredDependency server : servers) {
+            if (mayStartLate || server.isOnlyPublished()) {
+                String subject = "the dependency " + server.name() + " to accept connections";
+                new AppWaits(app).await(subject, setup.startupTimeout(), server::isServed);
             }
+        }
+    }
+
+    /** Gives each server a proxy. Throws {@link Cli.Exit} if a server can't be reached. */
+    void startProxies(Calls calls) {
+        for (DeclaredDependency declared : setup.services().dependencies()) {
             addProxy(declared.name(), declared.reach(Cli.INCOMPLETE), calls);
         }
 

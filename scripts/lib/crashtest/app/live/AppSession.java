@@ -196,7 +196,8 @@ public final class AppSession {
         tasks.run(() -> guard.watch(instances.all(), services.companions));
         services.start(first.state);
         tasks.run(services::watchCompanions);
-        services.startProxies(app);
+        services.awaitServers(app);
+        services.startProxies(app.state().calls);
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
             sink.get().requireUnused(instances.all());

@@ -52,6 +52,10 @@ public record DeclaredDependency(String name, ServerAddress address) {
         return address.resolve().stream().anyMatch(ServerProbe::isServed);
     }
 
+    boolean isOnlyPublished() {
+        return address.resolve().stream().anyMatch(ServerProbe::isOnlyPublished);
+    }
+
     /**
      * Returns the one of the host's addresses on which the server listens. Throws {@link Cli.Exit} if there is none.
      */

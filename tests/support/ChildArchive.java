@@ -51,6 +51,8 @@ public class ChildArchive {
         command.addAll(List.of("-XX:+UseTransparentHugePages", "-XX:-PrintWarnings"));
         // By default, every JVM moves the archive to a random address, which takes longer the larger it is.
         command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+        // Most of these JVMs exit before they gain from compiling a method that they have called only 200 times.
+        command.add("-XX:CompileThresholdScaling=4");
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;

@@ -56,6 +56,7 @@ public class TestLane {
     private static final List<String> OPTIMIZING_COMPILER = List.of(
             "-XX:CompilationMode=default",
             "-XX:TieredStopAtLevel=4",
+            "-XX:CompileThresholdScaling=1",
             "-XX:MaxInlineLevel=7",
             "-XX:FreqInlineSize=80",
             "-XX:InlineSmallCode=600",

@@ -39,7 +39,7 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     /** After a release, update this commit, and remove the intended differences and the {@link Change} tests. */
-    static final String LATEST_RELEASE = "2b2f54e6";
+    static final String LATEST_RELEASE = "cfab0368";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 

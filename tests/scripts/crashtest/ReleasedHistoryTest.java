@@ -92,7 +92,8 @@ class ReleasedHistoryTest {
                 "61cc165/crash-test-calls",
                 "18f7ec8/crash-test-traces",
                 "a9c9444/crash-test-timeouts",
-                "2b2f54e/crash-test-keyed"
+                "2b2f54e/crash-test-keyed",
+                "cfab036/crash-test-updates"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);
@@ -122,6 +123,14 @@ class ReleasedHistoryTest {
         assertEquals("pass", judged.text("verdict"));
         assertEquals(0, judged.whole("staleRows"));
         assertEquals(Map.of("the sink", 6), judged.value("outputs"));
+    }
+
+    /** The history marks the records that were given the key of an earlier one, which may replace it unseen. */
+    @Test
+    void aStoredHistoryWithMarkedUpdatesCountsTheSameReplacements() throws Exception {
+        Event judged = judge(RELEASE.resolveSibling("cfab036/crash-test-updates"));
+
+        assertEquals(Map.of("arrived", 59, "lost", 0, "replaced", 39), judged.value("records"));
     }
 
     private static Event judge(Path run) throws Exception {

@@ -3,6 +3,7 @@
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
 //SOURCES CatalogStart.java EventDelay.java LargeCluster.java MaskingCost.java
+//SOURCES PlainBroker.java Workload.java WorkloadComparison.java
 //SOURCES ../scripts/Cluster.java ../tests/support/KnownServer.java
 //SOURCES ../scripts/sources/LoadTest.sources.java ../scripts/sources/Watcher.sources.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
@@ -44,14 +45,13 @@ import scripts.lib.steps.watchisr.Watcher;
  * tool of that purpose, and {@code kcat -L}. It starts each step through the launcher and through the catalog, and
  * needs kcat.
  *
- * <p>{@code perf}: the JVM of {@code perf} against that of Apache's ProducerPerformance with the heap and GC options of
- * its script and the same kafka-clients, both with the original lab's 1,000,000 records of 1000 bytes: records/s as
- * each prints it, CPU seconds of the client and its peak resident memory (VmHWM, Linux only).
+ * <p>{@code workloads}: see {@link WorkloadComparison}. Peak memory is known only on Linux.
  *
- * <p>{@code librdkafka}: as {@code perf}, against a small C program on librdkafka, the client of most other languages.
+ * <p>{@code librdkafka}: {@code perf} against a small C program on librdkafka, the client of most other languages.
  * It needs a C compiler, and either librdkafka-dev or {@code --librdkafka}.
  *
- * <p>{@code stub}: the same three producers against {@link StubBroker}, which shows the limit of each client.
+ * <p>{@code stub}: those two producers and Apache's ProducerPerformance against {@link StubBroker}, which shows the
+ * limit of each client.
  *
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
@@ -68,10 +68,6 @@ import scripts.lib.steps.watchisr.Watcher;
  * <p>{@code check}: the JVM of {@code check-delivery} against that of Apache's ConsumerPerformance, on one topic that
  * resilient-producer has filled: whole processes, from start to exit, both {@code java <the same options> -cp ...} with
  * the same kafka-clients; A reads the ledger as well.
- *
- * <p>{@code consumer}: the JVM of {@code consumer-perf} against that of Apache's ConsumerPerformance with the heap and
- * GC options of its script and the same kafka-clients, on one topic with records of 1000 bytes: whole processes, from
- * start to exit.
  *
  * <p>{@code witness}: {@code perf} and {@code consumer-perf} through a {@code witness} against the same directly: the
  * records/s that they print, the median latency at 5,000 records/s, and what the witness uses.
@@ -99,7 +95,7 @@ import scripts.lib.steps.watchisr.Watcher;
         description = "Ratios of kraft-lab to what people use today; below 1 is better.")
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
-            "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
+            "lab, start, command, workloads, librdkafka, stub, ledger, consumer-ledger, check, witness, scale,"
                     + " topics, events, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
                     + " dependency-proxy, masking or soak";
 
@@ -112,7 +108,8 @@ class Bench implements Callable<Integer> {
     @Option(
             names = "--records",
             defaultValue = "1000000",
-            description = "Records per run of perf, the ledgers, check and consumer (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Records per run of librdkafka, stub, the ledgers, check and witness (default: ${DEFAULT-VALUE}).")
     int records;
 
     @Option(
@@ -132,6 +129,13 @@ class Bench implements Callable<Integer> {
             paramLabel = "DIR",
             description = "The directory in which librdkafka is installed, such as a conda environment.")
     Path librdkafka;
+
+    @Option(
+            names = "--workload",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Run only these rows of the workloads benchmark, such as tls,small.")
+    List<String> workloadNames = new ArrayList<>();
 
     @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
     String labOptions;
@@ -187,7 +191,9 @@ class Bench implements Callable<Integer> {
                 case "crash-scenarios" -> new ScenarioTimes(commands).measure(rounds);
                 case "dependency-proxy" -> ProxyLatency.compare(rounds);
                 case "masking" -> MaskingCost.compare(commands.home.resolve("app.log"), rounds);
-                case "perf" -> producers(loads("perf")).withApacheOnCluster();
+                case "workloads" -> {
+                    return compareWorkloads();
+                }
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->
                     producers(new Loads(commands, rounds, records, javaOptions)).withBothOnStub();
@@ -195,7 +201,6 @@ class Bench implements Callable<Integer> {
                 case "consumer-ledger" ->
                     loads("resilient-producer", "resilient-consumer").compareConsumerLedger();
                 case "check" -> loads("resilient-producer", "check-delivery").compareCheck();
-                case "consumer" -> loads("perf", "consumer-perf").compareConsumer();
                 case "witness" ->
                     new WitnessCost(commands, loads("perf", "consumer-perf", "witness"), rounds, records).compare();
                 case "scale" -> compareScale();
@@ -226,6 +231,20 @@ class Bench implements Callable<Integer> {
             endOurs();
             Commands.delete(commands.home);
         }
+        return 0;
+    }
+
+    private int compareWorkloads() throws Exception {
+        List<String> known = Workload.ALL.stream().map(Workload::name).toList();
+        if (!known.containsAll(workloadNames)) {
+            System.err.println("Unknown workload. Choose from " + String.join(", ", known) + ".");
+            return 2;
+        }
+
+        new WorkloadComparison(commands, rounds)
+                .compare(Workload.ALL.stream()
+                        .filter(workload -> workloadNames.isEmpty() || workloadNames.contains(workload.name()))
+                        .toList());
         return 0;
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import scripts.lib.core.cli.Cli;
 
-/** Compares clients under load on a running cluster: perf, the producer's ledger, check-delivery and consumer-perf. */
+/** Compares clients under load on a running cluster: perf, the ledgers and check-delivery. */
 class Loads {
     /** The heap and GC options of the scripts that start Apache's tools. */
     private static final String THEIR_OPTIONS =
@@ -235,7 +235,7 @@ class Loads {
     }
 
     /** Returns the figures that ConsumerPerformance or consumer-perf has printed, of all records. */
-    private String[] requireAllRead() throws IOException {
+    String[] requireAllRead() throws IOException {
         String[] line = Files.readAllLines(commands.home.resolve("out")).stream()
                 .filter(l -> l.matches("\\d{4}-.*"))
                 .findFirst()
@@ -243,26 +243,6 @@ class Loads {
                 .split(", *");
         if (Integer.parseInt(line[4]) < records) throw new IOException("it read only " + line[4]);
         return line;
-    }
-
-    void compareConsumer() throws Exception {
-        String brokers = " --bootstrap-server " + Cli.Common.LAB_NODES;
-        String ours = command("consumer-perf", "ConsumerPerf");
-        String theirs = apacheTool("ConsumerPerformance");
-        String read = " --topic bench --num-records " + records + brokers;
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
-            load(
-                    admin,
-                    command("perf", "PerfTest") + " --topic bench --throughput -1 --record-size 1000 --num-records "
-                            + records + brokers);
-        }
-        interleave("consumer-perf", () -> read(ours + read), "ConsumerPerformance", () -> read(theirs + read));
-    }
-
-    private Loaded read(String command) throws Exception {
-        Loaded process = watch(command);
-        requireAllRead();
-        return process;
     }
 
     void interleave(String a, Callable<Loaded> ours, String b, Callable<Loaded> theirs) throws Exception {

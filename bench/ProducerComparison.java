@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
 
-/** Compares perf with Apache's ProducerPerformance and with librdkafka, on the lab's cluster or on a stub. */
+/** Compares perf with librdkafka on the lab's cluster. On a stub, Apache's ProducerPerformance takes part too. */
 final class ProducerComparison {
     private final Commands commands;
     private final Loads loads;
@@ -26,12 +26,11 @@ final class ProducerComparison {
         this.librdkafkaPrefix = librdkafkaPrefix;
     }
 
-    void withApacheOnCluster() throws Exception {
-        onCluster("ProducerPerformance", apache(Cli.Common.LAB_NODES));
-    }
-
     void withLibrdkafkaOnCluster() throws Exception {
-        onCluster("librdkafka", librdkafka(Cli.Common.LAB_NODES));
+        String servers = Cli.Common.LAB_NODES;
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) servers))) {
+            compare(servers, command -> loads.load(admin, command), "librdkafka", librdkafka(servers));
+        }
     }
 
     void withBothOnStub() throws Exception {
@@ -42,12 +41,6 @@ final class ProducerComparison {
 
             compare(servers, target, "ProducerPerformance", apache(servers));
             compare(servers, target, "librdkafka", librdkafka);
-        }
-    }
-
-    private void onCluster(String baselineName, String baseline) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
-            compare(Cli.Common.LAB_NODES, command -> loads.load(admin, command), baselineName, baseline);
         }
     }
 

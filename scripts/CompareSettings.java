@@ -343,6 +343,10 @@ public class CompareSettings implements Callable<Integer> {
 
         LoadResult result = series.run(connector(), new LoadSeries.Load(pace, topic, properties), progress -> {});
         requireComparable(setting, result.summary());
+        if (result.wasLimitedByClient(throughput)) {
+            common.sayOnce("With the setting '" + setting + "', the client itself was saturated, so the result may"
+                    + " show its limit instead of the cluster's.");
+        }
         return result.summary();
     }
 

@@ -296,11 +296,13 @@ public class ConsumerPerf implements Callable<Integer> {
             common.options.commandConfig = options.consumerConfig;
             common.say("--consumer.config is deprecated. Use --command-config instead.");
         }
+        Map<String, String> overrides = ClientHints.parse(options.commandProperties);
+        common.options.useAddressIn(overrides);
         Properties properties = common.client();
         // They are of the application that the file is for: in its group, a second run would have nothing to read.
         properties.keySet().removeAll(Set.of("group.id", "auto.offset.reset"));
         boolean given = common.spec.commandLine().getParseResult().hasMatchedOption("--bootstrap-server");
-        properties.putAll(ClientHints.parse(options.commandProperties));
+        properties.putAll(overrides);
         ClientHints.checkSpelling(properties, common::sayOnce);
         if (given) properties.put("bootstrap.servers", common.options.bootstrapServer);
         common.options.bootstrapServer = properties.getProperty("bootstrap.servers");

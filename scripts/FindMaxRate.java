@@ -131,8 +131,9 @@ public class FindMaxRate implements Callable<Integer> {
      *
      * @param growth of its queue, in records per second
      * @param why how it missed; null if it held
+     * @param saturated whether the client itself was saturated for most of the step
      */
-    record Step(double rate, double reached, double growth, Map<String, Double> values, String why) {
+    record Step(double rate, double reached, double growth, Map<String, Double> values, String why, boolean saturated) {
         boolean held() {
             return why == null;
         }
@@ -149,13 +150,23 @@ public class FindMaxRate implements Callable<Integer> {
         boolean isNoisy() {
             return confirmed && missed > 1.15 * rate;
         }
+
+        /**
+         * Returns true if the client was saturated in a step that missed near the result. A first step far above it
+         * doesn't count, because the cluster can miss a latency SLO at a much lower rate.
+         */
+        boolean isLimitedByClient() {
+            return steps.stream()
+                    .anyMatch(
+                            step -> !step.held() && step.saturated && step.rate >= rate && step.rate <= RAISE * missed);
+        }
     }
 
     /** How many records were due and had no outcome, so many seconds after the start. */
     record Backlog(double seconds, double records) {}
 
     /** A load: what perf measured, and its backlog over time. */
-    record Loaded(LoadSummary all, List<Backlog> backlog) {
+    record Loaded(LoadSummary all, List<Backlog> backlog, boolean saturated) {
         LoadSummary steady() {
             return all.withoutWarmup();
         }
@@ -250,7 +261,9 @@ public class FindMaxRate implements Callable<Integer> {
                 ? "A rate of %.0f records/s meets %s%s.%n"
                 : "A rate of %.0f records/s met %s%s. This result is not confirmed.%n";
         String others = "";
-        if (answer.missed > 0) {
+        if (answer.isLimitedByClient()) {
+            others = ", and the cluster may sustain more than this client can send";
+        } else if (answer.missed > 0) {
             String verb = answer.confirmed ? "does not" : "did not";
             others = String.format(Locale.ROOT, ", but %.0f records/s %s", answer.missed, verb);
         }
@@ -258,6 +271,11 @@ public class FindMaxRate implements Callable<Integer> {
     }
 
     private void explain(Answer answer) {
+        if (answer.isLimitedByClient()) {
+            common.say(
+                    "The client itself was saturated near this rate and may have been the limit, so raise --producers"
+                            + " if this machine has idle cores, or else search from a larger machine.");
+        }
         if (answer.isNoisy()) {
             common.say("Results between these two rates were inconsistent, because this machine is noisy. A longer"
                     + " --step may narrow the range.");
@@ -299,6 +317,7 @@ public class FindMaxRate implements Callable<Integer> {
                     .with("missed", answer.missed)
                     .with("confirmed", answer.confirmed)
                     .with("gaveUp", answer.gaveUp)
+                    .with("clientSaturated", answer.isLimitedByClient())
                     .with("noisy", answer.isNoisy())
                     .with("noiseFrom", answer.rate)
                     .with("noiseTo", Math.max(answer.rate, answer.missed))
@@ -424,7 +443,8 @@ public class FindMaxRate implements Callable<Integer> {
             double value = objective.value(steady);
             values.put(objective.text(), Double.isFinite(value) ? value : null);
         }
-        Step step = new Step(rate, steady.recordsPerSec(), growth, values, whyMissed(loaded, rate, growth, grows));
+        Step step = new Step(
+                rate, steady.recordsPerSec(), growth, values, whyMissed(loaded, rate, growth, grows), loaded.saturated);
         say(step);
         steps.add(step);
         EventFields fields = new EventFields()
@@ -432,6 +452,7 @@ public class FindMaxRate implements Callable<Integer> {
                 .with("reached", step.reached)
                 .with("growth", Double.isNaN(growth) ? 0 : growth)
                 .with("held", step.held())
+                .with("clientSaturated", step.saturated)
                 .with("values", values);
         common.emit("rate-step", fields.toArray());
         return step;
@@ -484,7 +505,7 @@ public class FindMaxRate implements Callable<Integer> {
         if (result.summary().records() == 0) {
             throw new Cli.Exit(Cli.ALL_FAILED, "Every send failed (" + Formats.errors(result) + ").");
         }
-        return new Loaded(result.summary(), backlog);
+        return new Loaded(result.summary(), backlog, result.wasSaturated());
     }
 
     /** Tests substitute a producer with known behavior. */

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: fb97ae04
+// The formatter notices an edit by this checksum: f5b7f290
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -24,8 +24,7 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
+import java.lang.management.*;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -257,6 +256,7 @@ public class PerfTest implements Callable<Integer> {
         private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
         private Optional<RangeLedger> ledger = Optional.empty();
         private Duration maxDeliveryTime;
+        private Saturation saturation;
 
         private volatile Schedule schedule;
         private volatile boolean isInterrupted;
@@ -572,6 +572,8 @@ public class PerfTest implements Callable<Integer> {
                 // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
                 ledger.ifPresent(RangeLedger::checkpoint);
 
+                saturation = new Saturation(Runtime.getRuntime().availableProcessors(), Saturation.Sample.take());
+
                 // The time that the threads need to start must not count as latency.
                 long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
                 long leadMs = pace.startAt()
@@ -662,6 +664,10 @@ public class PerfTest implements Callable<Integer> {
                     giveUpIfOverdue(Duration.ofNanos(nowNanos - schedule.startNanos));
                 }
 
+                if (saturation.isDue(nowNanos)) {
+                    saturation.add(Saturation.Sample.take());
+                }
+
                 ledger.ifPresent(RangeLedger::collect);
                 if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                     listener.onInterval(meter.endInterval());
@@ -721,7 +727,11 @@ public class PerfTest implements Callable<Integer> {
                             threads.isTerminated() ? () -> file.finish(end) : () -> file.checkpoint()))
                     .ifPresent(error -> fileErrors.add(error));
             log.close().ifPresent(fileErrors::add);
-            return new LoadResult(summary, errors, metrics, pauses, fileErrors);
+
+            // A quota is the limit, however busy the client was between its delays.
+            boolean wasSaturated = saturation.lastedMostOfTheRun()
+                    && ClientHints.findThrottling(metrics).isEmpty();
+            return new LoadResult(summary, errors, metrics, pauses, wasSaturated, fileErrors);
         }
 
         private LoadSummary.ReadBack readBack() {
@@ -1071,19 +1081,95 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /**
+     * Detects that this process limited the rate. It can be short of time in one thread, such as the producer's network
+     * thread, or in all of its cores. A client that waits for the brokers is short of neither.
+     */
+    static final class Saturation {
+        static final long WINDOW_NANOS = MILLISECONDS.toNanos(250);
+
+        /** The threads hand records to each other, so even the slowest one waits for a part of the time. */
+        private static final double SATURATED_SHARE = 0.7;
+
+        /** The JIT compiler can fill the cores for some seconds, even if the clients have little to do. */
+        private static final double MIN_SHARE_WITHOUT_COMPILER = 0.3;
+
+        private static final long MIN_SATURATED_NANOS = 2 * WINDOW_NANOS;
+
+        /**
+         * The times that have been used so far. The threads are Java's, and don't include the compiler or collector.
+         */
+        record Sample(long nanos, long processCpuNanos, Map<Long, Long> threadCpuNanos, long pausedNanos) {
+            static Sample take() {
+                ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+                Map<Long, Long> threadCpuNanos = new HashMap<>();
+                for (long id : threads.getAllThreadIds()) {
+                    threadCpuNanos.put(id, threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(id) : 0);
+                }
+
+                Duration process =
+                        ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+                long pausedMs =
+                        LoadResult.GcPauses.since(LoadResult.GcPauses.NONE).ms();
+                return new Sample(System.nanoTime(), process.toNanos(), threadCpuNanos, MILLISECONDS.toNanos(pausedMs));
+            }
+        }
+
+        private final int cores;
+        private Sample last;
+        private long observedNanos;
+        private long saturatedNanos;
+
+        Saturation(int cores, Sample first) {
+            this.cores = cores;
+            last = first;
+        }
+
+        boolean isDue(long nowNanos) {
+            return nowNanos - last.nanos >= WINDOW_NANOS;
+        }
+
+        void add(Sample next) {
+            long windowNanos = next.nanos - last.nanos;
+            long pausedNanos = next.pausedNanos - last.pausedNanos;
+            LongSummaryStatistics threads = next.threadCpuNanos.entrySet().stream()
+                    .mapToLong(thread ->
+                            Math.max(0, thread.getValue() - last.threadCpuNanos.getOrDefault(thread.getKey(), 0L)))
+                    .summaryStatistics();
+
+            boolean isThreadBusy = threads.getMax() + pausedNanos >= SATURATED_SHARE * windowNanos;
+            boolean areCoresBusy = next.processCpuNanos - last.processCpuNanos >= SATURATED_SHARE * cores * windowNanos
+                    && threads.getSum() + pausedNanos >= MIN_SHARE_WITHOUT_COMPILER * cores * windowNanos;
+
+            observedNanos += windowNanos;
+            saturatedNanos += isThreadBusy || areCoresBusy ? windowNanos : 0;
+            last = next;
+        }
+
+        boolean lastedMostOfTheRun() {
+            return saturatedNanos >= MIN_SATURATED_NANOS && saturatedNanos > observedNanos / 2;
+        }
+    }
+
     // ---- The engine: results ----
 
     /**
      * The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are
-     * incomplete.
+     * incomplete. A client that was saturated may have been slower than the cluster.
      */
     public record LoadResult(
             LoadSummary summary,
             Map<String, Long> errors,
             Map<MetricName, Metric> metrics,
             GcPauses pauses,
+            boolean wasSaturated,
             List<String> fileErrors) {
         static final String TIMEOUT = "an acknowledgement timeout";
+
+        /** A client that kept the requested rate didn't limit it, however busy it was. A negative rate is unlimited. */
+        public boolean wasLimitedByClient(double rate) {
+            return wasSaturated && (rate < 0 || !summary.withoutWarmup().reached(rate));
+        }
 
         /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
         public record GcPauses(long count, long ms) {
@@ -1569,6 +1655,7 @@ public class PerfTest implements Callable<Integer> {
 
     Clients connect(Consumer<String> warnings) {
         connection.commandConfig = load.configFile().orElse(connection.commandConfig);
+        connection.useAddressIn(load.commandProperties());
         Properties properties = connection.resolve(warnings).properties();
         load.addProducerProperties(properties);
         ClientHints.checkSpelling(properties, warnings);
@@ -1644,13 +1731,16 @@ public class PerfTest implements Callable<Integer> {
             return isTyped("--command-config") ? Optional.empty() : Optional.ofNullable(producer.producerConfig);
         }
 
-        /** These properties override the file's, but not --bootstrap-server. */
-        public void addProducerProperties(Properties properties) {
+        public Map<String, String> commandProperties() {
             boolean usesAlias = !producer.producerProps.isEmpty();
             boolean usesBoth = usesAlias && !producer.commandProperties.isEmpty();
             Usage.refuse(usesBoth, "Use --producer-props or --command-property, not both.");
+            return ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+        }
 
-            var overrides = ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+        /** These properties override the file's, but not --bootstrap-server. */
+        public void addProducerProperties(Properties properties) {
+            Map<String, String> overrides = commandProperties();
             if (isTyped("--bootstrap-server")) {
                 overrides.remove("bootstrap.servers");
             }
@@ -2089,7 +2179,9 @@ public class PerfTest implements Callable<Integer> {
                     "collections",
                     result.pauses().count(),
                     "collectionsMs",
-                    result.pauses().ms()));
+                    result.pauses().ms(),
+                    "clientSaturated",
+                    result.wasSaturated()));
             emit("perf-summary", whole);
 
             if (hasWarmup) {
@@ -2269,6 +2361,11 @@ public class PerfTest implements Callable<Integer> {
             } else if (!steady.reached(throughput)) {
                 double reached = steady.recordsPerSec();
                 output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
+            }
+
+            if (result.wasLimitedByClient(throughput)) {
+                output.say("perf itself was saturated for most of the run and may have been the limit, so raise"
+                        + " --producers if this machine has idle cores, or else run perf on more machines.");
             }
 
             double pausedPercent =
@@ -3232,12 +3329,20 @@ public class PerfTest implements Callable<Integer> {
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
+        /** The value of bootstrap.servers among the properties on the command line, or null. */
+        private String addressProperty;
+
         /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
         static final class Addresses implements CommandLine.ITypeConverter<String> {
             @Override
             public String convert(String addresses) {
                 return addresses.replaceAll("(?<=:\\d{1,5})\\h+(?=[^,\\h])", ",");
             }
+        }
+
+        /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+        public void useAddressIn(Map<String, String> commandProperties) {
+            addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -3247,13 +3352,18 @@ public class PerfTest implements Callable<Integer> {
                 commandConfig = null;
             }
 
+            if (addressProperty != null) {
+                bootstrapServer = addressProperty;
+                isAddressOverridden = true;
+            }
+
             boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
             if (!hasDefaults) {
                 applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+            if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
 
@@ -3321,7 +3431,8 @@ public class PerfTest implements Callable<Integer> {
         public boolean hasDefaultAddress() {
             String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
             boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-            return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
+            boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+            return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
         }
 
         /** If the user has chosen the addresses, their cluster probably exists, and only those brokers are down. */

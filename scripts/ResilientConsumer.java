@@ -14,8 +14,10 @@ package scripts;
 import java.io.*;
 import java.util.concurrent.*;
 import picocli.CommandLine.*;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.clients.GroupOptions;
@@ -58,6 +60,8 @@ public class ResilientConsumer implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return new ProcessingGroup(options.toSettings(), common, common).run();
+        GroupSettings settings = options.toSettings();
+        common.options.useAddressIn(ClientHints.parse(settings.commandProperties));
+        return new ProcessingGroup(settings, common, common).run();
     }
 }

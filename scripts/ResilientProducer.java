@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4cc6b477
+// The formatter notices an edit by this checksum: 3e8a8b1a
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -1305,6 +1305,7 @@ public class ResilientProducer implements Callable<Integer> {
 
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
+        connection.useAddressIn(delivery.overrides());
         Clients clients = connection.resolve(warnings);
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
@@ -2534,12 +2535,20 @@ public class ResilientProducer implements Callable<Integer> {
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
+        /** The value of bootstrap.servers among the properties on the command line, or null. */
+        private String addressProperty;
+
         /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
         static final class Addresses implements CommandLine.ITypeConverter<String> {
             @Override
             public String convert(String addresses) {
                 return addresses.replaceAll("(?<=:\\d{1,5})\\h+(?=[^,\\h])", ",");
             }
+        }
+
+        /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+        public void useAddressIn(Map<String, String> commandProperties) {
+            addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -2549,13 +2558,18 @@ public class ResilientProducer implements Callable<Integer> {
                 commandConfig = null;
             }
 
+            if (addressProperty != null) {
+                bootstrapServer = addressProperty;
+                isAddressOverridden = true;
+            }
+
             boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
             if (!hasDefaults) {
                 applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+            if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
 
@@ -2623,7 +2637,8 @@ public class ResilientProducer implements Callable<Integer> {
         public boolean hasDefaultAddress() {
             String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
             boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-            return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
+            boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+            return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
         }
 
         /** If the user has chosen the addresses, their cluster probably exists, and only those brokers are down. */

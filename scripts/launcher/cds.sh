@@ -28,11 +28,11 @@ can_create_archive() {
     ((free >= kl_archive_min_free_mb))
 }
 
-# Makes kl_command write an archive, given the user's arguments. Only short-lived scripts benefit; they are the ones
-# that limit the JVM to the C1 compiler. A run that only prints help loads too few classes.
+# Makes kl_command write an archive, given the user's arguments. Only the scripts that should start quickly get one.
+# They have JVM options in the catalog, or use only the C1 compiler. A run that only prints help loads too few classes.
 create_archive_on_exit() {
-  local help_option=' (-h|--help|-V|--version) '
-  [[ ! -e $kl_archive_file && ${kl_command[*]} == *-XX:TieredStopAtLevel=1* && ! " $* " =~ $help_option ]] || return
+  local help_option=' (-h|--help|-V|--version) ' tuned='-XX:([+]IgnoreUnrecognizedVMOptions|TieredStopAtLevel=1)'
+  [[ ! -e $kl_archive_file && ${kl_command[*]} =~ $tuned && ! " $* " =~ $help_option ]] || return
 
   if can_create_archive "${kl_command[0]}"; then
     add_cds_options -XX:ArchiveClassesAtExit="$kl_archive_file" -Dkl_archive="$kl_archive_file"

@@ -48,6 +48,7 @@
 //SOURCES ../lib/steps/perftest/Meter.java
 //SOURCES ../lib/steps/perftest/RangeLedger.java
 //SOURCES ../lib/steps/perftest/ResultFiles.java
+//SOURCES ../lib/steps/perftest/Saturation.java
 //SOURCES ../lib/steps/perftest/Silence.java
 //SOURCES ../lib/steps/perftest/Sizes.java
 //SOURCES ../lib/steps/perftest/Tally.java

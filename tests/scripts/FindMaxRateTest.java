@@ -146,7 +146,7 @@ class FindMaxRateTest {
         double end = free + delayMs / 1000;
         LoadSummary rest = new LoadSummary(end - n / 5.0 / rate, 1, steady, null, false, null);
         LoadSummary summary = new LoadSummary(end, 1, all, null, false, rest);
-        return new FindMaxRate.Loaded(summary, backlog(served, rate, time.toMillis() / 1000.0));
+        return new FindMaxRate.Loaded(summary, backlog(served, rate, time.toMillis() / 1000.0), false);
     }
 
     private static Latencies latencies() {
@@ -222,7 +222,7 @@ class FindMaxRateTest {
             double noise = 40 * random.nextGaussian() + (random.nextInt(20) == 0 ? 2000 : 0);
             backlog.add(new FindMaxRate.Backlog(t, 200 + slope * t + noise));
         }
-        return new FindMaxRate.Loaded(null, backlog).growth(FIVE_SECONDS);
+        return new FindMaxRate.Loaded(null, backlog, false).growth(FIVE_SECONDS);
     }
 
     /** The backlog of an overload lasts for some loads, and the search waits until it is gone. */
@@ -248,7 +248,7 @@ class FindMaxRateTest {
     // ---- Computed latencies ----
 
     private static FindMaxRate.Loaded loaded(double rate, boolean holds) {
-        return new FindMaxRate.Loaded(TestLoads.summary(rate, 10, holds ? 10 : 500), List.of());
+        return new FindMaxRate.Loaded(TestLoads.summary(rate, 10, holds ? 10 : 500), List.of(), false);
     }
 
     /** Returns a search with computed loads: above the capacity, read anew for each, the objective is missed. */
@@ -444,7 +444,7 @@ class FindMaxRateTest {
             Loaded load(double rate, Duration time) {
                 Utils.sleep(100);
                 boolean holds = (int) (rate / 1000 % 2) == 0; // never converges
-                return new Loaded(TestLoads.summary(rate, 10, holds ? 0 : 500), List.of());
+                return new Loaded(TestLoads.summary(rate, 10, holds ? 0 : 500), List.of(), false);
             }
         };
 
@@ -484,7 +484,7 @@ class FindMaxRateTest {
             @Override
             Loaded load(double rate, Duration time) {
                 LoadSummary steady = TestLoads.summary(rate, 8, 10);
-                return new Loaded(TestLoads.summary(rate, 10, 10, read, steady), List.of());
+                return new Loaded(TestLoads.summary(rate, 10, 10, read, steady), List.of(), false);
             }
         };
         FindMaxRate.Answer answer =
@@ -535,7 +535,7 @@ class FindMaxRateTest {
         FindMaxRate find = new FindMaxRate() {
             @Override
             Loaded load(double rate, Duration time) {
-                return new Loaded(TestLoads.summary(rate, 5, 10_000), List.of());
+                return new Loaded(TestLoads.summary(rate, 5, 10_000), List.of(), false);
             }
         };
         find.mostSteps = 1;

@@ -40,14 +40,20 @@ public final class MemberProcess implements RunningMember {
      * @param events gets each event of the member
      * @param failed gets why the member ended by itself, if it did
      */
-    MemberProcess(String id, List<String> arguments, Consumer<Map<String, Object>> events, Consumer<Cli.Exit> failed)
+    MemberProcess(
+            String id,
+            String securityProtocol,
+            List<String> arguments,
+            Consumer<Map<String, Object>> events,
+            Consumer<Cli.Exit> failed)
             throws IOException {
         this.id = id;
         this.events = events;
         this.failed = failed;
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms64m"));
-        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
+        boolean usesTls = securityProtocol.strip().toUpperCase(Locale.ROOT).endsWith("SSL");
+        command.addAll(usesTls ? Jvm.OPTIONS_FOR_TLS : Jvm.LIGHTWEIGHT_OPTIONS);
         command.addAll(Jvm.sharedArchiveOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);

@@ -212,7 +212,9 @@ record NodeSettings(
                 log + "showDateTime=true",
                 log + "dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
                 log + "log.org.apache.kafka.common.config.AbstractConfig=warn"));
-        options.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
+        boolean encryptsRecords =
+                node.spec.isBroker() && cluster.shape().security().hasTls();
+        options.addAll(encryptsRecords ? Jvm.OPTIONS_FOR_TLS : Jvm.LIGHTWEIGHT_OPTIONS);
         options.addAll(new ClusterLinks(cluster.dataDir).jvmOptions(node.id));
         return options;
     }

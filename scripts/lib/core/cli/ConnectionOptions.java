@@ -59,12 +59,20 @@ public class ConnectionOptions {
     /** Whether a property on the command line has replaced the address. */
     private boolean isAddressOverridden;
 
+    /** The value of bootstrap.servers among the properties on the command line, or null. */
+    private String addressProperty;
+
     /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
     static final class Addresses implements CommandLine.ITypeConverter<String> {
         @Override
         public String convert(String addresses) {
             return addresses.replaceAll("(?<=:\\d{1,5})\\h+(?=[^,\\h])", ",");
         }
+    }
+
+    /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+    public void useAddressIn(Map<String, String> commandProperties) {
+        addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
     }
 
     /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -74,13 +82,18 @@ public class ConnectionOptions {
             commandConfig = null;
         }
 
+        if (addressProperty != null) {
+            bootstrapServer = addressProperty;
+            isAddressOverridden = true;
+        }
+
         boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
         if (!hasDefaults) {
             applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-        if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
+        if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
             properties.put("bootstrap.servers", bootstrapServer);
         }
 
@@ -164,7 +177,8 @@ public class ConnectionOptions {
     public boolean hasDefaultAddress() {
         String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
         boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-        return isUnchanged && !hasExplicitAddress() && (variable == null || variable.isEmpty());
+        boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+        return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
     }
 
     /** If the user has chosen the addresses, their cluster probably exists, and only those brokers are down. */

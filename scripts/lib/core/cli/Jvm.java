@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 
 /** Provides command-line options for child JVMs. */
 public final class Jvm {
+    private static final String ONLY_C1 = "-XX:TieredStopAtLevel=1";
+
     /**
      * These options suit JVMs that are short-lived or numerous. They explicitly disable the other garbage collectors,
      * because JAVA_TOOL_OPTIONS may select one and a JVM refuses to start with two. A JVM that lacks one of
@@ -13,12 +15,17 @@ public final class Jvm {
      */
     public static final List<String> LIGHTWEIGHT_OPTIONS = List.of(
             "-XX:+IgnoreUnrecognizedVMOptions",
-            "-XX:TieredStopAtLevel=1",
+            ONLY_C1,
             "-XX:-UseG1GC",
             "-XX:-UseParallelGC",
             "-XX:-UseZGC",
             "-XX:-UseShenandoahGC",
             "-XX:+UseSerialGC");
+
+    /** Only the C2 compiler uses the processor's instructions for AES-GCM. Without it, TLS is several times slower. */
+    public static final List<String> OPTIONS_FOR_TLS = LIGHTWEIGHT_OPTIONS.stream()
+            .filter(option -> !option.equals(ONLY_C1))
+            .toList();
 
     private Jvm() {}
 

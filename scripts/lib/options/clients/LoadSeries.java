@@ -56,16 +56,21 @@ public final class LoadSeries {
 
     private Clients connect(Map<String, String> overrides) {
         options.configFile().ifPresent(file -> common.options.commandConfig = file);
+        String sharedAddresses = common.options.bootstrapServer;
+        boolean hasOwnAddresses = overrides.containsKey("bootstrap.servers");
+        common.options.useAddressIn(hasOwnAddresses ? overrides : options.commandProperties());
+
         Properties properties = common.client();
         options.addProducerProperties(properties);
-        String sharedAddresses = properties.getProperty("bootstrap.servers");
         properties.putAll(overrides);
         ClientHints.checkSpelling(properties, warning -> common.sayOnce(warning));
 
         common.nameCluster(properties);
         String clusterName = common.options.clientsFor(properties).clusterName();
-        // If this run overrides the addresses, the next run must not inherit them.
-        common.options.bootstrapServer = sharedAddresses;
+        if (hasOwnAddresses) {
+            // The next run must not inherit this run's addresses.
+            common.options.bootstrapServer = sharedAddresses;
+        }
         return new Clients(properties, common.options.timeout, clusterName);
     }
 }

@@ -52,7 +52,9 @@ public abstract class LoadEvents extends LoadWarnings {
                 "collections",
                 result.pauses().count(),
                 "collectionsMs",
-                result.pauses().ms()));
+                result.pauses().ms(),
+                "clientSaturated",
+                result.wasSaturated()));
         emit("perf-summary", whole);
 
         if (hasWarmup) {

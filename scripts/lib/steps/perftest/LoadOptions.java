@@ -3,6 +3,7 @@ package scripts.lib.steps.perftest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -67,13 +68,16 @@ public class LoadOptions {
         return isTyped("--command-config") ? Optional.empty() : Optional.ofNullable(producer.producerConfig);
     }
 
-    /** These properties override the file's, but not --bootstrap-server. */
-    public void addProducerProperties(Properties properties) {
+    public Map<String, String> commandProperties() {
         boolean usesAlias = !producer.producerProps.isEmpty();
         boolean usesBoth = usesAlias && !producer.commandProperties.isEmpty();
         Usage.refuse(usesBoth, "Use --producer-props or --command-property, not both.");
+        return ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+    }
 
-        var overrides = ClientHints.parse(usesAlias ? producer.producerProps : producer.commandProperties);
+    /** These properties override the file's, but not --bootstrap-server. */
+    public void addProducerProperties(Properties properties) {
+        Map<String, String> overrides = commandProperties();
         if (isTyped("--bootstrap-server")) {
             overrides.remove("bootstrap.servers");
         }

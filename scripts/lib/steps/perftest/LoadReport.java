@@ -191,6 +191,11 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
             output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
         }
 
+        if (result.wasLimitedByClient(throughput)) {
+            output.say("perf itself was saturated for most of the run and may have been the limit, so raise --producers"
+                    + " if this machine has idle cores, or else run perf on more machines.");
+        }
+
         double pausedPercent =
                 100 * (result.pauses().ms() / 1e3) / result.summary().seconds();
         if (pausedPercent >= NOTABLE_GC_PERCENT) {

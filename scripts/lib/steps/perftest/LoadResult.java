@@ -9,15 +9,21 @@ import org.apache.kafka.common.MetricName;
 
 /**
  * The outcome of a load test. The errors count the failed sends by type. The file errors explain which files are
- * incomplete.
+ * incomplete. A client that was saturated may have been slower than the cluster.
  */
 public record LoadResult(
         LoadSummary summary,
         Map<String, Long> errors,
         Map<MetricName, Metric> metrics,
         GcPauses pauses,
+        boolean wasSaturated,
         List<String> fileErrors) {
     static final String TIMEOUT = "an acknowledgement timeout";
+
+    /** A client that kept the requested rate didn't limit it, however busy it was. A negative rate is unlimited. */
+    public boolean wasLimitedByClient(double rate) {
+        return wasSaturated && (rate < 0 || !summary.withoutWarmup().reached(rate));
+    }
 
     /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
     public record GcPauses(long count, long ms) {

@@ -81,6 +81,7 @@ public final class LoadTest {
     private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
     private Optional<RangeLedger> ledger = Optional.empty();
     private Duration maxDeliveryTime;
+    private Saturation saturation;
 
     private volatile Schedule schedule;
     private volatile boolean isInterrupted;
@@ -394,6 +395,8 @@ public final class LoadTest {
             // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
             ledger.ifPresent(RangeLedger::checkpoint);
 
+            saturation = new Saturation(Runtime.getRuntime().availableProcessors(), Saturation.Sample.take());
+
             // The time that the threads need to start must not count as latency.
             long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
             long leadMs = pace.startAt()
@@ -481,6 +484,10 @@ public final class LoadTest {
                 giveUpIfOverdue(Duration.ofNanos(nowNanos - schedule.startNanos));
             }
 
+            if (saturation.isDue(nowNanos)) {
+                saturation.add(Saturation.Sample.take());
+            }
+
             ledger.ifPresent(RangeLedger::collect);
             if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                 listener.onInterval(meter.endInterval());
@@ -540,7 +547,11 @@ public final class LoadTest {
                         threads.isTerminated() ? () -> file.finish(end) : () -> file.checkpoint()))
                 .ifPresent(error -> fileErrors.add(error));
         log.close().ifPresent(fileErrors::add);
-        return new LoadResult(summary, errors, metrics, pauses, fileErrors);
+
+        // A quota is the limit, however busy the client was between its delays.
+        boolean wasSaturated = saturation.lastedMostOfTheRun()
+                && ClientHints.findThrottling(metrics).isEmpty();
+        return new LoadResult(summary, errors, metrics, pauses, wasSaturated, fileErrors);
     }
 
     private LoadSummary.ReadBack readBack() {

@@ -195,6 +195,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
 
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
+        connection.useAddressIn(delivery.overrides());
         Clients clients = connection.resolve(warnings);
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 

@@ -14,7 +14,7 @@ class MemberProcessTest {
     void aMemberThatWritesMoreThanAPipeHoldsGoesOn() throws Exception {
         String option = "--" + "x".repeat(100_000);
         CompletableFuture<Cli.Exit> failed = new CompletableFuture<>();
-        MemberProcess member = new MemberProcess("m-1", List.of(option), event -> {}, failed::complete);
+        MemberProcess member = new MemberProcess("m-1", "PLAINTEXT", List.of(option), event -> {}, failed::complete);
         try {
             Cli.Exit exit = failed.get(120, TimeUnit.SECONDS);
             assertEquals(2, exit.code);

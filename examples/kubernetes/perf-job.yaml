@@ -40,7 +40,10 @@ spec:
               while IFS= read -r option; do set -- "$@" "$option"; done < /perf/options
 
               # The shell runs a trap during 'wait', but not during a foreground command.
-              java -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
+              # The JVM options are those of perf in jbang-catalog.json, which keep the heap small.
+              java -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
+                -XX:G1ExpandByPercentOfAvailable=0 -XX:InitialRAMPercentage=0 -XX:NewSize=128m -Xlog:gc+ergo=off \
+                -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
                 --start-at "$start" --hdr-log /tmp/perf.hlog 2>&1 &
               wait $! && cat /tmp/perf.hlog
           resources:

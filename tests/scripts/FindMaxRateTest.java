@@ -13,6 +13,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.steps.perftest.Connector;
 import scripts.lib.steps.perftest.Latencies;
 import scripts.lib.steps.perftest.LatencyKind;
@@ -259,6 +261,26 @@ class FindMaxRateTest {
                 return loaded(rate, rate <= capacity.getAsDouble());
             }
         };
+    }
+
+    /** The SLO is missed above 15,000 records/s. The client is saturated from the given rate on. */
+    @ParameterizedTest
+    @CsvSource({"14000, 1000, true", "500000, 1000, false", "500000, 1000000, false"})
+    void theClientsOwnLimitIsNotPresentedAsTheClusters(double saturatedFrom, String firstRate, boolean isClientsLimit) {
+        FindMaxRate find = new FindMaxRate() {
+            @Override
+            Loaded load(double rate, Duration time) {
+                return new Loaded(loaded(rate, rate <= 15_000).all(), List.of(), rate >= saturatedFrom);
+            }
+        };
+
+        Searched searched = Searched.search(find, "--from", firstRate);
+
+        TestCluster.Run run = searched.run().exits(0);
+        assertEquals(isClientsLimit, searched.last().get("clientSaturated"));
+        assertEquals(isClientsLimit, run.out().contains("the cluster may sustain more"), run.out());
+        assertEquals(!isClientsLimit, run.out().contains("records/s does not"), run.out());
+        assertEquals(isClientsLimit, run.err().contains("The client itself was saturated"), run.err());
     }
 
     /** Returns a capacity that changes with each step, or drifts, so that steps close in time are alike. */

@@ -34,12 +34,47 @@ class JvmOptionsTest {
         return (List<?>) found.get("runtime-options");
     }
 
+    /** Their figures must be comparable, and each of them is several times slower over TLS without C2. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "perf-test", "consumer-perf", "find-max-rate", "compare-settings", "lab", "resilient-producer",
+                "resilient-consumer", "witness", "check-delivery", "check-processing", "check-topic", "check-replicas"
+            })
+    void everyCommandThatMovesManyRecordsHasTheOptionsOfPerf(String alias) throws Exception {
+        assertEquals(options("perf"), options(alias));
+    }
+
     @Test
-    void whatLoadsRunsWithThePerfsOptions() throws Exception {
-        List<?> perf = options("perf");
-        assertTrue(perf.size() >= 3, perf.toString());
-        for (String alias : List.of("perf-test", "find-max-rate", "compare-settings", "lab"))
-            assertEquals(perf, options(alias), alias + ": its figures would not be comparable");
+    void thePodsOfALoadTestHaveTheOptionsOfPerf() throws Exception {
+        String manifest = Files.readString(Repository.ROOT.resolve("examples/kubernetes/perf-job.yaml"));
+
+        assertEquals(
+                options("perf"),
+                Pattern.compile("-X\\S+").matcher(manifest).results().map(MatchResult::group).toList());
+    }
+
+    /** A JVM silently ignores an option that it doesn't know, so this asks each one for the effect. */
+    @Test
+    void perfHasC2AndTheDefaultMaximumHeapOnEveryInstalledJvm() throws Exception {
+        List<String> options = options("perf").stream().map(Object::toString).toList();
+        String printFlags = "-XX:+AlwaysActAsServerClassMachine -XX:+PrintFlagsFinal";
+
+        for (Path jvm : jvmsByVersion().values()) {
+            String ours = printVersion(jvm, options, printFlags).out();
+            String defaults = printVersion(jvm, List.of(), printFlags).out();
+
+            assertEquals("4", flag(ours, "TieredStopAtLevel"), jvm.toString());
+            assertEquals("true", flag(ours, "UseG1GC"), jvm.toString());
+            assertEquals("0", flag(ours, "G1ExpandByPercentOfAvailable"), jvm.toString());
+            assertEquals(flag(defaults, "MaxHeapSize"), flag(ours, "MaxHeapSize"), jvm.toString());
+        }
+    }
+
+    private static String flag(String flags, String name) {
+        Matcher value = Pattern.compile(" " + name + " += (\\S+)").matcher(flags);
+        assertTrue(value.find(), "The JVM has no flag " + name + ".");
+        return value.group(1);
     }
 
     /**
@@ -50,6 +85,7 @@ class JvmOptionsTest {
     @ValueSource(
             strings = {
                 "-XX:+UseG1GC",
+                "-XX:+UseSerialGC",
                 "-XX:+UseParallelGC",
                 "-XX:+UseZGC",
                 "-XX:+UseShenandoahGC",
@@ -78,7 +114,7 @@ class JvmOptionsTest {
     }
 
     /**
-     * By default, the initial heap is 1/64 of the machine's memory. The serial collector lets garbage fill it, so a
+     * By default, the initial heap is 1/64 of the machine's memory. The collector lets garbage fill it, so a
      * long run would need more memory on a larger machine. A short benchmark doesn't show this.
      */
     @ParameterizedTest

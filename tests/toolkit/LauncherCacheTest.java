@@ -317,6 +317,15 @@ class LauncherCacheTest extends LauncherFixture {
         assertTrue(Files.exists(archive), "after a run");
     }
 
+    @Test
+    void aCommandWithBothCompilersGetsAnArchiveToo() throws Exception {
+        forget("load");
+
+        assertEquals(13, run(Map.of(), "", link.toString(), "load", "exit", "13").code());
+
+        assertTrue(Files.exists(Path.of(remembered("load") + ".jsa")));
+    }
+
     /** As on a wrong option or an address where nobody listens: later runs would be slow with these few classes. */
     @Test
     void theNextRunReplacesTheClassesOfOneThatEndedEarly() throws Exception {

@@ -52,8 +52,7 @@ public final class MemberProcess implements RunningMember {
         this.failed = failed;
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms64m"));
-        boolean usesTls = securityProtocol.strip().toUpperCase(Locale.ROOT).endsWith("SSL");
-        command.addAll(usesTls ? Jvm.OPTIONS_FOR_TLS : Jvm.LIGHTWEIGHT_OPTIONS);
+        command.addAll(jvmOptions(securityProtocol));
         command.addAll(Jvm.sharedArchiveOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);
@@ -61,6 +60,11 @@ public final class MemberProcess implements RunningMember {
         process = ProgramEnvironment.withoutClientFile(command).start();
         reader = start(this::read);
         start(() -> error.complete(lastError())); // at the same time: it could not write on if nobody read that
+    }
+
+    static List<String> jvmOptions(String securityProtocol) {
+        boolean usesTls = securityProtocol.strip().toUpperCase(Locale.ROOT).endsWith("SSL");
+        return usesTls ? Jvm.OPTIONS_FOR_TLS : Jvm.LIGHTWEIGHT_OPTIONS;
     }
 
     private Thread start(Runnable reading) {

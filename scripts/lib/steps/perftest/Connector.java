@@ -24,7 +24,7 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.util.ExitCodes.Exit;
 
-/** Gives the engine its access to Kafka. Tests substitute clients with known delays. */
+/** Gives the engine its access to Kafka and to the CPU times. Tests substitute clients with known delays. */
 public class Connector {
 
     public Producer<byte[], byte[]> producer(Properties config) {
@@ -33,6 +33,10 @@ public class Connector {
 
     public org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties config) {
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    Saturation.Sample sampleCpu() {
+        return Saturation.Sample.take();
     }
 
     /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */

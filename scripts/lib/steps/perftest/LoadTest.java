@@ -395,7 +395,7 @@ public final class LoadTest {
             // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
             ledger.ifPresent(RangeLedger::checkpoint);
 
-            saturation = new Saturation(Runtime.getRuntime().availableProcessors(), Saturation.Sample.take());
+            saturation = new Saturation(Runtime.getRuntime().availableProcessors(), connector.sampleCpu());
 
             // The time that the threads need to start must not count as latency.
             long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
@@ -485,7 +485,7 @@ public final class LoadTest {
             }
 
             if (saturation.isDue(nowNanos)) {
-                saturation.add(Saturation.Sample.take());
+                saturation.add(connector.sampleCpu());
             }
 
             ledger.ifPresent(RangeLedger::collect);

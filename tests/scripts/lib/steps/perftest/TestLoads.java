@@ -2,6 +2,7 @@ package scripts.lib.steps.perftest;
 
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.HdrHistogram.Histogram;
@@ -18,6 +19,12 @@ public final class TestLoads {
         @Override
         public Optional<String> checkTopics(Clients clients, List<String> topics, LoadListener listener) {
             return Optional.empty();
+        }
+
+        /** The other tests in this JVM must not make a run look saturated. */
+        @Override
+        Saturation.Sample sampleCpu() {
+            return new Saturation.Sample(System.nanoTime(), 0, Map.of(1L, 0L), 0);
         }
     }
 

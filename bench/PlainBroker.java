@@ -1,6 +1,7 @@
 package bench;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +32,10 @@ final class PlainBroker implements AutoCloseable {
         }
     }
 
+    /** A disk would stall the broker whenever the kernel writes its cache back. */
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    private static final long MAX_DATA_BYTES = 6_000_000_000L;
     private static final int PARTITIONS = 4;
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
@@ -61,11 +66,14 @@ final class PlainBroker implements AutoCloseable {
         """;
 
     private final Path directory;
+    private final Path data;
     private final Path keyStore;
     private final Process process;
 
     PlainBroker(Commands commands) throws Exception {
         directory = Files.createDirectories(commands.home.resolve("broker"));
+        boolean fitsInMemory = SHARED_MEMORY.toFile().getUsableSpace() > MAX_DATA_BYTES;
+        data = Files.createTempDirectory(fitsInMemory ? SHARED_MEMORY : directory, "kraft-lab-bench");
         keyStore = directory.resolve("key.p12");
         commands.time(Path.of(Commands.java()).resolveSibling("keytool")
                 + " -genkeypair -keyalg EC -dname CN=localhost -ext san=ip:127.0.0.1 -storepass benchmark -keystore "
@@ -77,7 +85,7 @@ final class PlainBroker implements AutoCloseable {
                         Listener.PLAINTEXT.address(),
                         Listener.SSL.address(),
                         Listener.SASL_SSL.address(),
-                        directory.resolve("data"),
+                        data,
                         keyStore,
                         LOGIN));
         String classPath = System.getProperty("java.class.path");
@@ -88,7 +96,7 @@ final class PlainBroker implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("server.log").toFile())
                 .start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
     /** Waits for the broker if it is still starting. */
@@ -114,7 +122,12 @@ final class PlainBroker implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         process.destroyForcibly().onExit().join();
+        try {
+            Commands.delete(data);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

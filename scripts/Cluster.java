@@ -47,7 +47,7 @@ import scripts.lib.options.cluster.NodesFolder;
  * contract with kill-node. {@code .kraft-lab} marks the folder as ours; without it nothing there is touched.
  *
  * <p>Nodes start fast because of a CDS archive of the broker's classes, C1 and the serial collector (figures in
- * docs/results/benchmarks.md).
+ * docs/results/benchmarks.md). Brokers with TLS also use C2.
  *
  * <pre>cluster up --timeouts fast
  * cluster status

@@ -152,6 +152,9 @@ public class CompareSettings implements Callable<Integer> {
     /** @param ratio to the first setting; null for that one itself */
     record Row(String setting, String figure, double median, Ratio ratio) {}
 
+    /** How often the client was the limit with each setting, after the warm-up. */
+    private final Map<String, Integer> saturatedRuns = new HashMap<>();
+
     /** The complete rounds before Ctrl-C; 0 without it. */
     private int roundsBeforeInterrupt;
 
@@ -207,6 +210,16 @@ public class CompareSettings implements Callable<Integer> {
         int compares = runs.get(FIRST).size();
         List<Row> rows = rows(runs);
         rows.stream().filter(row -> row.ratio != null).forEach(row -> emit(row, compared, compares));
+
+        List<String> saturated = compared.keySet().stream()
+                .filter(letter -> saturatedRuns.getOrDefault(compared.get(letter), 0) > compares / 2)
+                .toList();
+        if (!saturated.isEmpty()) {
+            common.say(
+                    "The client itself was saturated in most rounds of %s, so those figures may show its limit"
+                            + " instead of the cluster's.",
+                    String.join(", ", saturated));
+        }
         return rows;
     }
 
@@ -292,6 +305,7 @@ public class CompareSettings implements Callable<Integer> {
             runs.put(letter, new ArrayList<>());
             load(compared.get(letter)); // warms it up, and is not compared
         }
+        saturatedRuns.clear();
         try {
             for (int round = 0; round < balanced; round++) {
                 runRound(round + 1, square.get(round % square.size()), compared, runs);
@@ -344,8 +358,7 @@ public class CompareSettings implements Callable<Integer> {
         LoadResult result = series.run(connector(), new LoadSeries.Load(pace, topic, properties), progress -> {});
         requireComparable(setting, result.summary());
         if (result.wasLimitedByClient(throughput)) {
-            common.sayOnce("With the setting '" + setting + "', the client itself was saturated, so the result may"
-                    + " show its limit instead of the cluster's.");
+            saturatedRuns.merge(setting, 1, Integer::sum);
         }
         return result.summary();
     }

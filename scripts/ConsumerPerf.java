@@ -297,7 +297,7 @@ public class ConsumerPerf implements Callable<Integer> {
             common.say("--consumer.config is deprecated. Use --command-config instead.");
         }
         Map<String, String> overrides = ClientHints.parse(options.commandProperties);
-        common.options.useAddressIn(overrides);
+        common.options.connectWith(overrides);
         Properties properties = common.client();
         // They are of the application that the file is for: in its group, a second run would have nothing to read.
         properties.keySet().removeAll(Set.of("group.id", "auto.offset.reset"));

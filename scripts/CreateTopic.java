@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 87b67199
+// The formatter notices an edit by this checksum: f4156566
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1261,8 +1261,8 @@ public class CreateTopic implements Callable<Integer> {
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
-        /** The value of bootstrap.servers among the properties on the command line, or null. */
-        private String addressProperty;
+        /** The client properties on the command line that say how to reach the cluster. */
+        private final Map<String, String> commandProperties = new HashMap<>();
 
         /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
         static final class Addresses implements CommandLine.ITypeConverter<String> {
@@ -1279,8 +1279,8 @@ public class CreateTopic implements Callable<Integer> {
                 commandConfig = null;
             }
 
-            if (addressProperty != null) {
-                bootstrapServer = addressProperty;
+            if (commandProperties.containsKey("bootstrap.servers")) {
+                bootstrapServer = commandProperties.get("bootstrap.servers");
                 isAddressOverridden = true;
             }
 
@@ -1290,9 +1290,10 @@ public class CreateTopic implements Callable<Integer> {
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-            if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
+            properties.putAll(commandProperties);
 
             if (usesChosenHome
                     && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
@@ -1352,7 +1353,7 @@ public class CreateTopic implements Callable<Integer> {
         public boolean hasDefaultAddress() {
             String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
             boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-            boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+            boolean isOnCommandLine = hasExplicitAddress() || commandProperties.containsKey("bootstrap.servers");
             return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
         }
 

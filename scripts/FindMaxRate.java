@@ -78,6 +78,9 @@ public class FindMaxRate implements Callable<Integer> {
      */
     private static final double REACHED = 0.9;
 
+    /** A client that is saturated at this multiple of a rate is busy enough to cause a miss at that rate. */
+    private static final double NEAR_LIMIT = 1.25;
+
     private static final int CONFIRMATIONS = 3;
     private static final int STEPS = 90;
     private static final int RECOVERY_PROBES = 10;
@@ -151,14 +154,11 @@ public class FindMaxRate implements Callable<Integer> {
             return confirmed && missed > 1.15 * rate;
         }
 
-        /**
-         * Returns true if the client was saturated in a step that missed near the result. A first step far above it
-         * doesn't count, because the cluster can miss a latency SLO at a much lower rate.
-         */
+        /** A step far above the result doesn't count, because the cluster can miss an SLO at a much lower rate. */
         boolean isLimitedByClient() {
             return steps.stream()
-                    .anyMatch(
-                            step -> !step.held() && step.saturated && step.rate >= rate && step.rate <= RAISE * missed);
+                    .anyMatch(step ->
+                            !step.held() && step.saturated && step.rate >= rate && step.rate <= NEAR_LIMIT * missed);
         }
     }
 
@@ -275,8 +275,7 @@ public class FindMaxRate implements Callable<Integer> {
             common.say(
                     "The client itself was saturated near this rate and may have been the limit, so raise --producers"
                             + " if this machine has idle cores, or else search from a larger machine.");
-        }
-        if (answer.isNoisy()) {
+        } else if (answer.isNoisy()) {
             common.say("Results between these two rates were inconsistent, because this machine is noisy. A longer"
                     + " --step may narrow the range.");
         }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f5b7f290
+// The formatter notices an edit by this checksum: 75a9b4b7
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -572,7 +572,7 @@ public class PerfTest implements Callable<Integer> {
                 // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
                 ledger.ifPresent(RangeLedger::checkpoint);
 
-                saturation = new Saturation(Runtime.getRuntime().availableProcessors(), Saturation.Sample.take());
+                saturation = new Saturation(Runtime.getRuntime().availableProcessors(), connector.sampleCpu());
 
                 // The time that the threads need to start must not count as latency.
                 long threadStartMs = isPaced ? PACED_THREAD_START_MS : UNPACED_THREAD_START_MS;
@@ -665,7 +665,7 @@ public class PerfTest implements Callable<Integer> {
                 }
 
                 if (saturation.isDue(nowNanos)) {
-                    saturation.add(Saturation.Sample.take());
+                    saturation.add(connector.sampleCpu());
                 }
 
                 ledger.ifPresent(RangeLedger::collect);
@@ -773,7 +773,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Gives the engine its access to Kafka. Tests substitute clients with known delays. */
+    /** Gives the engine its access to Kafka and to the CPU times. Tests substitute clients with known delays. */
     public static class Connector {
 
         public Producer<byte[], byte[]> producer(Properties config) {
@@ -782,6 +782,10 @@ public class PerfTest implements Callable<Integer> {
 
         public org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties config) {
             return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        }
+
+        Saturation.Sample sampleCpu() {
+            return Saturation.Sample.take();
         }
 
         /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */
@@ -1168,7 +1172,9 @@ public class PerfTest implements Callable<Integer> {
 
         /** A client that kept the requested rate didn't limit it, however busy it was. A negative rate is unlimited. */
         public boolean wasLimitedByClient(double rate) {
-            return wasSaturated && (rate < 0 || !summary.withoutWarmup().reached(rate));
+            return wasSaturated
+                    && summary.records() > summary.failed()
+                    && (rate < 0 || !summary.withoutWarmup().reached(rate));
         }
 
         /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
@@ -1655,7 +1661,7 @@ public class PerfTest implements Callable<Integer> {
 
     Clients connect(Consumer<String> warnings) {
         connection.commandConfig = load.configFile().orElse(connection.commandConfig);
-        connection.useAddressIn(load.commandProperties());
+        connection.connectWith(load.commandProperties());
         Properties properties = connection.resolve(warnings).properties();
         load.addProducerProperties(properties);
         ClientHints.checkSpelling(properties, warnings);
@@ -3294,6 +3300,8 @@ public class PerfTest implements Callable<Integer> {
         /** These commands also need to know where the nodes run. */
         private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
 
+        public static final String CONNECTION_PROPERTIES = "(bootstrap|security|ssl|sasl)\\..*";
+
         public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         @Option(
@@ -3329,8 +3337,8 @@ public class PerfTest implements Callable<Integer> {
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
-        /** The value of bootstrap.servers among the properties on the command line, or null. */
-        private String addressProperty;
+        /** The client properties on the command line that say how to reach the cluster. */
+        private final Map<String, String> commandProperties = new HashMap<>();
 
         /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
         static final class Addresses implements CommandLine.ITypeConverter<String> {
@@ -3341,8 +3349,13 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
-        public void useAddressIn(Map<String, String> commandProperties) {
-            addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
+        public void connectWith(Map<String, String> properties) {
+            commandProperties.clear();
+            String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
+            if (!hasExplicitAddress() || addresses.equals(bootstrapServer)) {
+                commandProperties.putAll(properties);
+                commandProperties.keySet().removeIf(name -> !name.matches(CONNECTION_PROPERTIES));
+            }
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -3352,8 +3365,8 @@ public class PerfTest implements Callable<Integer> {
                 commandConfig = null;
             }
 
-            if (addressProperty != null) {
-                bootstrapServer = addressProperty;
+            if (commandProperties.containsKey("bootstrap.servers")) {
+                bootstrapServer = commandProperties.get("bootstrap.servers");
                 isAddressOverridden = true;
             }
 
@@ -3363,9 +3376,10 @@ public class PerfTest implements Callable<Integer> {
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-            if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
+            properties.putAll(commandProperties);
 
             if (usesChosenHome
                     && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
@@ -3431,7 +3445,7 @@ public class PerfTest implements Callable<Integer> {
         public boolean hasDefaultAddress() {
             String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
             boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-            boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+            boolean isOnCommandLine = hasExplicitAddress() || commandProperties.containsKey("bootstrap.servers");
             return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
         }
 

@@ -61,7 +61,7 @@ public class ResilientConsumer implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         GroupSettings settings = options.toSettings();
-        common.options.useAddressIn(ClientHints.parse(settings.commandProperties));
+        common.options.connectWith(ClientHints.parse(settings.commandProperties));
         return new ProcessingGroup(settings, common, common).run();
     }
 }

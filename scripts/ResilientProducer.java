@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3e8a8b1a
+// The formatter notices an edit by this checksum: d19cd865
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -1305,7 +1305,7 @@ public class ResilientProducer implements Callable<Integer> {
 
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
-        connection.useAddressIn(delivery.overrides());
+        connection.connectWith(delivery.overrides());
         Clients clients = connection.resolve(warnings);
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
@@ -1313,7 +1313,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides());
-        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
+        reach.keySet().removeIf(name -> !name.matches(ConnectionOptions.CONNECTION_PROPERTIES));
         Clients effective = connection.clientsFor(clients.propertiesWith(reach));
         if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
             output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());
@@ -2500,6 +2500,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** These commands also need to know where the nodes run. */
         private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
 
+        public static final String CONNECTION_PROPERTIES = "(bootstrap|security|ssl|sasl)\\..*";
+
         public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
         @Option(
@@ -2535,8 +2537,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
-        /** The value of bootstrap.servers among the properties on the command line, or null. */
-        private String addressProperty;
+        /** The client properties on the command line that say how to reach the cluster. */
+        private final Map<String, String> commandProperties = new HashMap<>();
 
         /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
         static final class Addresses implements CommandLine.ITypeConverter<String> {
@@ -2547,8 +2549,13 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
-        public void useAddressIn(Map<String, String> commandProperties) {
-            addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
+        public void connectWith(Map<String, String> properties) {
+            commandProperties.clear();
+            String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
+            if (!hasExplicitAddress() || addresses.equals(bootstrapServer)) {
+                commandProperties.putAll(properties);
+                commandProperties.keySet().removeIf(name -> !name.matches(CONNECTION_PROPERTIES));
+            }
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -2558,8 +2565,8 @@ public class ResilientProducer implements Callable<Integer> {
                 commandConfig = null;
             }
 
-            if (addressProperty != null) {
-                bootstrapServer = addressProperty;
+            if (commandProperties.containsKey("bootstrap.servers")) {
+                bootstrapServer = commandProperties.get("bootstrap.servers");
                 isAddressOverridden = true;
             }
 
@@ -2569,9 +2576,10 @@ public class ResilientProducer implements Callable<Integer> {
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-            if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
+            if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
+            properties.putAll(commandProperties);
 
             if (usesChosenHome
                     && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
@@ -2637,7 +2645,7 @@ public class ResilientProducer implements Callable<Integer> {
         public boolean hasDefaultAddress() {
             String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
             boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-            boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+            boolean isOnCommandLine = hasExplicitAddress() || commandProperties.containsKey("bootstrap.servers");
             return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
         }
 

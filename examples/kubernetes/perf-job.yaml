@@ -41,9 +41,10 @@ spec:
 
               # The shell runs a trap during 'wait', but not during a foreground command.
               # The JVM options are those of perf in jbang-catalog.json, which keep the heap small.
-              java -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
-                -XX:G1ExpandByPercentOfAvailable=0 -XX:InitialRAMPercentage=0 -XX:NewSize=128m -Xlog:gc+ergo=off \
-                -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
+              java -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC \
+                -XX:-UseShenandoahGC -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
+                -XX:G1ExpandByPercentOfAvailable=0 -XX:InitialRAMPercentage=0 -XX:NewSize=192m -XX:SurvivorRatio=2 \
+                -Xlog:gc+ergo=off -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
                 --start-at "$start" --hdr-log /tmp/perf.hlog 2>&1 &
               wait $! && cat /tmp/perf.hlog
           resources:

@@ -265,7 +265,7 @@ class FindMaxRateTest {
 
     /** The SLO is missed above 15,000 records/s. The client is saturated from the given rate on. */
     @ParameterizedTest
-    @CsvSource({"14000, 1000, true", "500000, 1000, false", "500000, 1000000, false"})
+    @CsvSource({"14000, 1000, true", "20000, 14000, false", "500000, 1000000, false"})
     void theClientsOwnLimitIsNotPresentedAsTheClusters(double saturatedFrom, String firstRate, boolean isClientsLimit) {
         FindMaxRate find = new FindMaxRate() {
             @Override

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Jvm;
 import support.Repository;
@@ -51,14 +52,18 @@ class JvmOptionsTest {
 
         assertEquals(
                 options("perf"),
-                Pattern.compile("-X\\S+").matcher(manifest).results().map(MatchResult::group).toList());
+                Pattern.compile("-X\\S+")
+                        .matcher(manifest)
+                        .results()
+                        .map(MatchResult::group)
+                        .toList());
     }
 
-    /** A JVM silently ignores an option that it doesn't know, so this asks each one for the effect. */
+    /** A JVM silently ignores an option that it doesn't know, so this asks for the effect, even with one core. */
     @Test
     void perfHasC2AndTheDefaultMaximumHeapOnEveryInstalledJvm() throws Exception {
         List<String> options = options("perf").stream().map(Object::toString).toList();
-        String printFlags = "-XX:+AlwaysActAsServerClassMachine -XX:+PrintFlagsFinal";
+        String printFlags = "-XX:ActiveProcessorCount=1 -XX:+PrintFlagsFinal";
 
         for (Path jvm : jvmsByVersion().values()) {
             String ours = printVersion(jvm, options, printFlags).out();
@@ -118,8 +123,8 @@ class JvmOptionsTest {
      * long run would need more memory on a larger machine. A short benchmark doesn't show this.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"perf", "crash-test"})
-    void aLongLoadStartsWithASmallHeapOnALargeMachine(String alias) throws Exception {
+    @CsvSource({"perf, 224", "crash-test, 160"})
+    void aLongLoadStartsWithASmallHeapOnALargeMachine(String alias, int limitMebibytes) throws Exception {
         Path jvm = Path.of(System.getProperty("java.home"));
         List<String> options = options(alias).stream().map(Object::toString).toList();
 
@@ -128,7 +133,7 @@ class JvmOptionsTest {
         Matcher initialHeap = Pattern.compile(" InitialHeapSize += ([0-9]+)").matcher(ended.out());
         assertTrue(initialHeap.find(), ended.err());
         long mebibytes = Long.parseLong(initialHeap.group(1)) / (1024 * 1024);
-        assertTrue(mebibytes <= 160, alias + " starts with a heap of " + mebibytes + " MiB");
+        assertTrue(mebibytes <= limitMebibytes, alias + " starts with a heap of " + mebibytes + " MiB");
     }
 
     private static ContractTest.Ended printVersion(Path jvm, List<String> options, String usersOption)

@@ -321,7 +321,8 @@ class LauncherCacheTest extends LauncherFixture {
     void aCommandWithBothCompilersGetsAnArchiveToo() throws Exception {
         forget("load");
 
-        assertEquals(13, run(Map.of(), "", link.toString(), "load", "exit", "13").code());
+        assertEquals(
+                13, run(Map.of(), "", link.toString(), "load", "exit", "13").code());
 
         assertTrue(Files.exists(Path.of(remembered("load") + ".jsa")));
     }

@@ -256,9 +256,7 @@ public final class ProcessingGroup {
         add(arguments, "--ledger", options.ledgerFile);
         add(arguments, "--command-config", connection.clientFile().orElse(null));
         options.commandProperties.forEach(pair -> add(arguments, "--command-property", pair));
-        String protocol =
-                ClientHints.parse(options.commandProperties).getOrDefault("security.protocol", connection.protocol());
-        return new MemberProcess(id, protocol, arguments, this::relay, this::memberFailed);
+        return new MemberProcess(id, connection.protocol(), arguments, this::relay, this::memberFailed);
     }
 
     private void memberFailed(Cli.Exit e) {

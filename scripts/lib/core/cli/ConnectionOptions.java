@@ -24,6 +24,8 @@ public class ConnectionOptions {
     /** These commands also need to know where the nodes run. */
     private static final String NODE_COMMANDS = "kill-node|start-node|nodes";
 
+    public static final String CONNECTION_PROPERTIES = "(bootstrap|security|ssl|sasl)\\..*";
+
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     @Option(
@@ -59,8 +61,8 @@ public class ConnectionOptions {
     /** Whether a property on the command line has replaced the address. */
     private boolean isAddressOverridden;
 
-    /** The value of bootstrap.servers among the properties on the command line, or null. */
-    private String addressProperty;
+    /** The client properties on the command line that say how to reach the cluster. */
+    private final Map<String, String> commandProperties = new HashMap<>();
 
     /** PowerShell takes a list with commas for an array, and passes it on with spaces instead. */
     static final class Addresses implements CommandLine.ITypeConverter<String> {
@@ -71,8 +73,13 @@ public class ConnectionOptions {
     }
 
     /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
-    public void useAddressIn(Map<String, String> commandProperties) {
-        addressProperty = hasExplicitAddress() ? null : commandProperties.get("bootstrap.servers");
+    public void connectWith(Map<String, String> properties) {
+        commandProperties.clear();
+        String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
+        if (!hasExplicitAddress() || addresses.equals(bootstrapServer)) {
+            commandProperties.putAll(properties);
+            commandProperties.keySet().removeIf(name -> !name.matches(CONNECTION_PROPERTIES));
+        }
     }
 
     /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
@@ -82,8 +89,8 @@ public class ConnectionOptions {
             commandConfig = null;
         }
 
-        if (addressProperty != null) {
-            bootstrapServer = addressProperty;
+        if (commandProperties.containsKey("bootstrap.servers")) {
+            bootstrapServer = commandProperties.get("bootstrap.servers");
             isAddressOverridden = true;
         }
 
@@ -93,9 +100,10 @@ public class ConnectionOptions {
         }
 
         Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
-        if (hasExplicitAddress() || addressProperty != null || !properties.containsKey("bootstrap.servers")) {
+        if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
             properties.put("bootstrap.servers", bootstrapServer);
         }
+        properties.putAll(commandProperties);
 
         if (usesChosenHome && LabCluster.isAt(properties.getProperty("bootstrap.servers")) && !LabCluster.isRunning()) {
             warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
@@ -177,7 +185,7 @@ public class ConnectionOptions {
     public boolean hasDefaultAddress() {
         String variable = System.getProperty("KAFKA_BOOTSTRAP", System.getenv("KAFKA_BOOTSTRAP"));
         boolean isUnchanged = bootstrapServer.isEmpty() || bootstrapServer.equals(LabCluster.DEFAULT_ADDRESSES);
-        boolean isOnCommandLine = hasExplicitAddress() || addressProperty != null;
+        boolean isOnCommandLine = hasExplicitAddress() || commandProperties.containsKey("bootstrap.servers");
         return isUnchanged && !isOnCommandLine && (variable == null || variable.isEmpty());
     }
 

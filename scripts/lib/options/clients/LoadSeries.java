@@ -1,5 +1,7 @@
 package scripts.lib.options.clients;
 
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -23,6 +25,8 @@ public final class LoadSeries {
     /** The first run prepares the contents for all runs, because the payload file may be a pipe. */
     private LoadSettings.Contents contents;
 
+    private Optional<Path> usersFile = Optional.empty();
+
     public LoadSeries(LoadOptions options, Cli.Common common) {
         this.options = options;
         this.common = common;
@@ -35,6 +39,7 @@ public final class LoadSeries {
         LoadOptions.checkRateAndTimeout(load.pace.recordsPerSecond(), common.options.timeout);
         if (contents == null) {
             contents = options.toContents(Long.MAX_VALUE, common::sayOnce, line -> {});
+            usersFile = options.configFile().or(() -> Optional.ofNullable(common.options.commandConfig));
         }
         var settings =
                 new LoadSettings(options.toWorkload(load.topic, contents), load.pace, LoadSettings.Recording.DEFAULT);
@@ -55,10 +60,12 @@ public final class LoadSeries {
     }
 
     private Clients connect(Map<String, String> overrides) {
-        options.configFile().ifPresent(file -> common.options.commandConfig = file);
+        // A run that has its own addresses must not inherit the lab's credentials from an earlier one.
+        common.options.commandConfig = usersFile.orElse(null);
         String sharedAddresses = common.options.bootstrapServer;
-        boolean hasOwnAddresses = overrides.containsKey("bootstrap.servers");
-        common.options.useAddressIn(hasOwnAddresses ? overrides : options.commandProperties());
+        Map<String, String> commandProperties = new HashMap<>(options.commandProperties());
+        commandProperties.putAll(overrides);
+        common.options.connectWith(commandProperties);
 
         Properties properties = common.client();
         options.addProducerProperties(properties);
@@ -67,7 +74,7 @@ public final class LoadSeries {
 
         common.nameCluster(properties);
         String clusterName = common.options.clientsFor(properties).clusterName();
-        if (hasOwnAddresses) {
+        if (overrides.containsKey("bootstrap.servers")) {
             // The next run must not inherit this run's addresses.
             common.options.bootstrapServer = sharedAddresses;
         }

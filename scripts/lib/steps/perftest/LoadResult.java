@@ -22,7 +22,9 @@ public record LoadResult(
 
     /** A client that kept the requested rate didn't limit it, however busy it was. A negative rate is unlimited. */
     public boolean wasLimitedByClient(double rate) {
-        return wasSaturated && (rate < 0 || !summary.withoutWarmup().reached(rate));
+        return wasSaturated
+                && summary.records() > summary.failed()
+                && (rate < 0 || !summary.withoutWarmup().reached(rate));
     }
 
     /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */

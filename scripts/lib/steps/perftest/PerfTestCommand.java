@@ -153,7 +153,7 @@ public class PerfTestCommand implements Callable<Integer> {
 
     Clients connect(Consumer<String> warnings) {
         connection.commandConfig = load.configFile().orElse(connection.commandConfig);
-        connection.useAddressIn(load.commandProperties());
+        connection.connectWith(load.commandProperties());
         Properties properties = connection.resolve(warnings).properties();
         load.addProducerProperties(properties);
         ClientHints.checkSpelling(properties, warnings);

@@ -195,7 +195,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
 
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
-        connection.useAddressIn(delivery.overrides());
+        connection.connectWith(delivery.overrides());
         Clients clients = connection.resolve(warnings);
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
@@ -203,7 +203,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
 
         // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides());
-        reach.keySet().removeIf(name -> !name.matches("(bootstrap|security|ssl|sasl)\\..*"));
+        reach.keySet().removeIf(name -> !name.matches(ConnectionOptions.CONNECTION_PROPERTIES));
         Clients effective = connection.clientsFor(clients.propertiesWith(reach));
         if (connection.hasExplicitAddress() && !effective.addresses().equals(clients.addresses())) {
             output.say("The producer uses bootstrap.servers=%s instead of --bootstrap-server.", effective.addresses());

@@ -78,16 +78,19 @@ class PerfSaturationTest {
                         "--topic t --num-records 20 --record-size 10 --json --throughput " + rate)
                 .exits(0);
 
-        long said = run.err().lines().filter(line -> line.startsWith("perf itself was saturated")).count();
+        long said = run.err()
+                .lines()
+                .filter(line -> line.startsWith("perf itself was saturated"))
+                .count();
         assertEquals(sentences, said, situation + ": " + run.err());
         assertEquals(sentences > 0, run.event("perf-summary").get("clientSaturated"));
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, false", "2000, true"})
-    void aBusyClientThatKeptItsRateWasNotTheLimit(double requestedRate, boolean expected) {
+    @CsvSource({"1000, 1000, false", "1000, 2000, true", "0, -1, false"})
+    void aBusyClientWasNotTheLimitIfItKeptItsRateOrSentNothing(double rate, double requestedRate, boolean expected) {
         LoadResult result = new LoadResult(
-                TestLoads.summary(1000, 10, 5), Map.of(), Map.of(), LoadResult.GcPauses.NONE, true, List.of());
+                TestLoads.summary(rate, 10, 5), Map.of(), Map.of(), LoadResult.GcPauses.NONE, true, List.of());
 
         assertEquals(expected, result.wasLimitedByClient(requestedRate));
     }

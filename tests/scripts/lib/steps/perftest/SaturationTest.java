@@ -1,7 +1,6 @@
 package scripts.lib.steps.perftest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
@@ -36,7 +35,13 @@ class SaturationTest {
         the broker is slow and the compiler is busy |  1 | 0.05 | 0.10 | 0.8 | 0.01 | false
         """)
     void aSteadyLoadIsJudgedByItsThreadsAndCores(
-            String situation, int cores, double sender, double network, double compiler, double paused, boolean expected) {
+            String situation,
+            int cores,
+            double sender,
+            double network,
+            double compiler,
+            double paused,
+            boolean expected) {
         Saturation saturation = new Saturation(cores, after(0, 0, 0, 0, 0));
         for (int window = 1; window <= 10; window++) {
             saturation.add(after(window, sender, network, compiler, paused));
@@ -56,15 +61,16 @@ class SaturationTest {
         assertEquals(expected, saturation.lastedMostOfTheRun());
     }
 
-    /** The JVM reports -1 for a thread that has just ended, and for every thread if it can't measure them. */
+    /** The JVM reports -1 for a thread that has just ended. */
     @Test
-    void unknownTimesAreNoSaturation() {
-        Saturation saturation = new Saturation(2, new Saturation.Sample(0, 0, Map.of(1L, -1L), 0));
-        for (int window = 1; window <= 10; window++) {
-            saturation.add(new Saturation.Sample(window * WINDOW, 0, Map.of(1L, -1L), 0));
-        }
+    void aThreadThatEndsDoesNotCancelTheWorkOfTheOthers() {
+        long half = WINDOW / 2;
+        Saturation saturation = new Saturation(2, new Saturation.Sample(0, 0, Map.of(3L, 100 * WINDOW), 0));
 
-        assertFalse(saturation.lastedMostOfTheRun());
+        saturation.add(new Saturation.Sample(WINDOW, 2 * WINDOW, Map.of(1L, half, 2L, half, 3L, -1L), 0));
+        saturation.add(new Saturation.Sample(2 * WINDOW, 4 * WINDOW, Map.of(1L, WINDOW, 2L, WINDOW), 0));
+
+        assertTrue(saturation.lastedMostOfTheRun());
     }
 
     @Test
@@ -75,7 +81,8 @@ class SaturationTest {
             Saturation.Sample next = Saturation.Sample.take();
             return next.processCpuNanos() > first.processCpuNanos()
                     && first.threadCpuNanos().entrySet().stream()
-                            .anyMatch(thread -> next.threadCpuNanos().getOrDefault(thread.getKey(), 0L) > thread.getValue());
+                            .anyMatch(thread ->
+                                    next.threadCpuNanos().getOrDefault(thread.getKey(), 0L) > thread.getValue());
         });
         assertTrue(first.processCpuNanos() > 0);
     }

@@ -9,6 +9,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.PartitionInfo;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.steps.perftest.BusyClient;
 import scripts.lib.steps.perftest.Connector;
 import scripts.lib.steps.perftest.LoadSummary;
 import scripts.lib.steps.perftest.TestLoads;
@@ -62,6 +63,23 @@ class CompareSettingsTest {
                 .filter(ratios -> CompareSettings.Ratio.of(ratios.toArray()).shown())
                 .count();
         assertEquals(0.05, shown / 2000.0, 0.02);
+    }
+
+    /** The order is A and B for the warm-up, and then A, B, B and A. */
+    @Test
+    void onlyASettingThatSaturatedTheClientInMostRoundsIsNamed() {
+        Iterator<Double> cpuShares = List.of(1.0, 0.0, 1.0, 1.0, 1.0, 0.0).iterator();
+        CompareSettings compare = new CompareSettings() {
+            @Override
+            Connector connector() {
+                return new BusyClient(cpuShares.next(), 0);
+            }
+        };
+
+        TestCluster.Run run = run(compare, "--rounds 2 --throughput -1 --duration 1s --setting acks=1 --setting acks=0")
+                .exits(0);
+
+        assertTrue(run.err().contains("saturated in most rounds of B, so"), run.err());
     }
 
     @Test

@@ -39,11 +39,21 @@ class JvmOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "perf-test", "consumer-perf", "find-max-rate", "compare-settings", "lab", "resilient-producer",
+                "perf-test", "consumer-perf", "find-max-rate", "compare-settings", "resilient-producer",
                 "resilient-consumer", "witness", "check-delivery", "check-processing", "check-topic", "check-replicas"
             })
     void everyCommandThatMovesManyRecordsHasTheOptionsOfPerf(String alias) throws Exception {
         assertEquals(options("perf"), options(alias));
+    }
+
+    /** The lab shares a laptop with three brokers, and its large records don't need as much space between collections. */
+    @Test
+    void theLabDiffersFromPerfOnlyInASmallerYoungGeneration() throws Exception {
+        List<String> expected = options("perf").stream()
+                .map(option -> option.toString().replaceFirst("NewSize=.*", "NewSize=96m"))
+                .toList();
+
+        assertEquals(expected, options("lab"));
     }
 
     @Test
@@ -123,7 +133,7 @@ class JvmOptionsTest {
      * long run would need more memory on a larger machine. A short benchmark doesn't show this.
      */
     @ParameterizedTest
-    @CsvSource({"perf, 224", "crash-test, 160"})
+    @CsvSource({"perf, 224", "lab, 160", "crash-test, 160"})
     void aLongLoadStartsWithASmallHeapOnALargeMachine(String alias, int limitMebibytes) throws Exception {
         Path jvm = Path.of(System.getProperty("java.home"));
         List<String> options = options(alias).stream().map(Object::toString).toList();

@@ -21,10 +21,15 @@ public final class TestLoads {
             return Optional.empty();
         }
 
-        /** The other tests in this JVM must not make a run look saturated. */
+        /** The CPU time is computed, so that the other tests in this JVM can't make a run look saturated. */
+        protected double cpuShare() {
+            return 0;
+        }
+
         @Override
         Saturation.Sample sampleCpu() {
-            return new Saturation.Sample(System.nanoTime(), 0, Map.of(1L, 0L), 0);
+            long nanos = System.nanoTime();
+            return new Saturation.Sample(nanos, 0, Map.of(1L, (long) (cpuShare() * nanos)), 0);
         }
     }
 

@@ -39,14 +39,25 @@ class JvmOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "perf-test", "consumer-perf", "find-max-rate", "compare-settings", "resilient-producer",
-                "resilient-consumer", "witness", "check-delivery", "check-processing", "check-topic", "check-replicas"
+                "perf-test",
+                "consumer-perf",
+                "find-max-rate",
+                "compare-settings",
+                "resilient-producer",
+                "resilient-consumer",
+                "witness",
+                "check-delivery",
+                "check-processing",
+                "check-topic",
+                "check-replicas"
             })
     void everyCommandThatMovesManyRecordsHasTheOptionsOfPerf(String alias) throws Exception {
         assertEquals(options("perf"), options(alias));
     }
 
-    /** The lab shares a laptop with three brokers, and its large records don't need as much space between collections. */
+    /**
+     * The lab shares a laptop with three brokers, and its large records don't need as much space between collections.
+     */
     @Test
     void theLabDiffersFromPerfOnlyInASmallerYoungGeneration() throws Exception {
         List<String> expected = options("perf").stream()
@@ -82,7 +93,10 @@ class JvmOptionsTest {
             assertEquals("4", flag(ours, "TieredStopAtLevel"), jvm.toString());
             assertEquals("true", flag(ours, "UseG1GC"), jvm.toString());
             assertEquals("0", flag(ours, "G1ExpandByPercentOfAvailable"), jvm.toString());
-            assertEquals(flag(defaults, "MaxHeapSize"), flag(ours, "MaxHeapSize"), jvm.toString());
+
+            // G1 rounds the maximum up to whole regions.
+            long maxHeapBytes = Long.parseLong(flag(ours, "MaxHeapSize"));
+            assertTrue(maxHeapBytes >= Long.parseLong(flag(defaults, "MaxHeapSize")), jvm + ": " + maxHeapBytes);
         }
     }
 

@@ -20,7 +20,7 @@ class PerfSaturationTest {
         a busy client under a quota    | 1.0 | 500 |   -1 | 0
         """)
     void theSentenceAppearsOnlyIfTheClientWasTheLimit(
-            String situation, double cpuShare, double throttledMs, int rate, long sentences) {
+            String situation, double cpuShare, double throttledMs, int rate, long sentences) throws Exception {
         TestCluster.Run run = PerfVerdictTest.run(
                         new BusyClient(cpuShare, throttledMs),
                         "--topic t --num-records 20 --record-size 10 --json --throughput " + rate)

@@ -19,7 +19,7 @@ final class Saturation {
     /** The threads hand records to each other, so even the slowest one waits for a part of the time. */
     private static final double SATURATED_SHARE = 0.7;
 
-    /** The JIT compiler can fill the cores for some seconds, even if the clients have little to do. */
+    /** The JIT compiler can fill the cores for several seconds, even if the clients have little to do. */
     private static final double MIN_SHARE_WITHOUT_COMPILER = 0.3;
 
     private static final long MIN_SATURATED_NANOS = 2 * WINDOW_NANOS;

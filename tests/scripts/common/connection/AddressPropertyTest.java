@@ -52,7 +52,7 @@ class AddressPropertyTest {
 
     /** A bound socket that doesn't listen refuses connections, and keeps other tests off its port. */
     private static String reserve(Socket socket) throws Exception {
-        socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         return "127.0.0.1:" + socket.getLocalPort();
     }
 }

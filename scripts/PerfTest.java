@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 75a9b4b7
+// The formatter notices an edit by this checksum: b2615c12
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -1095,7 +1095,7 @@ public class PerfTest implements Callable<Integer> {
         /** The threads hand records to each other, so even the slowest one waits for a part of the time. */
         private static final double SATURATED_SHARE = 0.7;
 
-        /** The JIT compiler can fill the cores for some seconds, even if the clients have little to do. */
+        /** The JIT compiler can fill the cores for several seconds, even if the clients have little to do. */
         private static final double MIN_SHARE_WITHOUT_COMPILER = 0.3;
 
         private static final long MIN_SATURATED_NANOS = 2 * WINDOW_NANOS;

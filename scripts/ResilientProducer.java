@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: d19cd865
+// The formatter notices an edit by this checksum: 54dfc33b
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -2020,6 +2020,7 @@ public class ResilientProducer implements Callable<Integer> {
      *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     * @param removing the replicas that a reassignment will remove once it is complete
      */
     public record PartitionReplicas(
             TopicPartition partition,
@@ -2028,7 +2029,8 @@ public class ResilientProducer implements Callable<Integer> {
             List<Integer> replicas,
             List<Integer> eligibleLeaders,
             int minIsr,
-            List<Integer> adding) {
+            List<Integer> adding,
+            List<Integer> removing) {
         public static final int NO_LEADER_ID = -1;
 
         /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
@@ -2047,6 +2049,7 @@ public class ResilientProducer implements Callable<Integer> {
                     ClusterNodes.ids(partition.replicas()),
                     isr.isEmpty() ? sortedIds(partition.elr()) : isr,
                     UNKNOWN_MIN_ISR,
+                    List.of(),
                     List.of());
         }
 
@@ -2065,7 +2068,8 @@ public class ResilientProducer implements Callable<Integer> {
 
         public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
             int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+            return new PartitionReplicas(
+                    partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding, removing);
         }
 
         /**

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 2e2108e0
+// The formatter notices an edit by this checksum: e3c67de8
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1180,7 +1180,7 @@ public class WatchIsr implements Callable<Integer> {
 
         List<PartitionReplicas> reassigned() {
             return watched.partitions().stream()
-                    .filter(partition -> !partition.adding().isEmpty())
+                    .filter(PartitionReplicas::isBeingReassigned)
                     .toList();
         }
 
@@ -2910,7 +2910,7 @@ public class WatchIsr implements Callable<Integer> {
                     && isClusterGone()) {
                 cluster = view;
             }
-            if (!view.mayComeFrom(id) || !isOwn(view)) {
+            if (!view.mayComeFrom(id) || !isOwn(view) || hasSuccessor(id, view)) {
                 onNodeReacted(id, PortState.SILENT);
                 historyOf(id).isTaken = true;
                 return;
@@ -2928,6 +2928,19 @@ public class WatchIsr implements Callable<Integer> {
             }
             onNodeReacted(id, PortState.RESPONDS);
             port.offset = view.isController() ? -1 : view.offset();
+        }
+
+        /** A fenced broker that is still registered may have left its address to a broker with another ID. */
+        private boolean hasSuccessor(int id, NodeView view) {
+            boolean isRunning =
+                    sample.filter(quorum -> quorum.runningNodes().contains(id)).isPresent();
+            return !isRunning
+                    && view.nodes().stream()
+                            .filter(own -> own.id() == id && own.isFenced())
+                            .anyMatch(own -> view.nodes().stream()
+                                    .filter(other -> !other.isFenced())
+                                    .anyMatch(other -> other.port() == own.port()
+                                            && other.host().equals(own.host())));
         }
 
         /** An isolated broker keeps serving its old metadata, so only the most advanced view counts. */
@@ -3051,6 +3064,7 @@ public class WatchIsr implements Callable<Integer> {
      *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
      * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
      * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+     * @param removing the replicas that a reassignment will remove once it is complete
      */
     public record PartitionReplicas(
             TopicPartition partition,
@@ -3059,7 +3073,8 @@ public class WatchIsr implements Callable<Integer> {
             List<Integer> replicas,
             List<Integer> eligibleLeaders,
             int minIsr,
-            List<Integer> adding) {
+            List<Integer> adding,
+            List<Integer> removing) {
         public static final int NO_LEADER_ID = -1;
 
         /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
@@ -3078,6 +3093,7 @@ public class WatchIsr implements Callable<Integer> {
                     ClusterNodes.ids(partition.replicas()),
                     isr.isEmpty() ? sortedIds(partition.elr()) : isr,
                     UNKNOWN_MIN_ISR,
+                    List.of(),
                     List.of());
         }
 
@@ -3096,11 +3112,16 @@ public class WatchIsr implements Callable<Integer> {
 
         public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
             int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+            return new PartitionReplicas(
+                    partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding, removing);
         }
 
-        public PartitionReplicas withAdding(List<Integer> addingReplicas) {
-            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
+        public PartitionReplicas withReassignment(List<Integer> added, List<Integer> removed) {
+            return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, added, removed);
+        }
+
+        public boolean isBeingReassigned() {
+            return !adding.isEmpty() || !removing.isEmpty();
         }
 
         /** Like Kafka's own tools, this leaves out the replicas that a reassignment is adding. */
@@ -3361,10 +3382,12 @@ public class WatchIsr implements Callable<Integer> {
                     admin.listPartitionReassignments(options).reassignments().get());
         }
 
-        /** Returns the partition with the replicas that are being added. */
+        /** Returns the partition with the replicas that are being added or removed. */
         public PartitionReplicas applyTo(PartitionReplicas partition) {
             PartitionReassignment reassignment = byPartition.get(partition.partition());
-            return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
+            return reassignment == null
+                    ? partition
+                    : partition.withReassignment(reassignment.addingReplicas(), reassignment.removingReplicas());
         }
     }
 

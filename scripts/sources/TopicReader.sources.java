@@ -12,5 +12,6 @@
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
+//SOURCES ../lib/core/connection/OffsetRequests.java
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/observer/QuorumRequests.java

@@ -9,13 +9,9 @@ import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.requests.ListOffsetsResponse;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.OffsetRequests;
 
 /**
  * Asks every replica for its log end offset. Unlike the high watermark, that offset includes the records that aren't
@@ -49,30 +45,18 @@ final class ReplicaEnds {
 
     private static Map<TopicPartition, Long> ask(
             Node node, List<TopicPartition> partitions, Clients clients, int timeoutMs) throws InterruptedException {
-        Map<TopicPartition, ListOffsetsPartition> wanted = new HashMap<>();
-        for (TopicPartition partition : partitions) {
-            wanted.put(
-                    partition,
-                    new ListOffsetsPartition()
-                            .setPartitionIndex(partition.partition())
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-        }
-
-        // With the debugging replica ID, followers respond too, and the high watermark doesn't limit the offset.
-        ListOffsetsRequest.Builder request = ListOffsetsRequest.Builder.forReplica(
-                        ApiKeys.LIST_OFFSETS.latestVersion(false), ListOffsetsRequest.DEBUGGING_REPLICA_ID)
-                .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(wanted));
+        Map<TopicPartition, Integer> epochs = new HashMap<>();
+        partitions.forEach(partition -> epochs.put(partition, OffsetRequests.ANY_EPOCH));
 
         // The handshake may take as long as the request.
         Map<TopicPartition, Long> ends = new HashMap<>();
         try (NodeClient client = new NodeClient(clients, node)) {
-            for (var topic : ((ListOffsetsResponse) client.send(request, 2 * timeoutMs)).topics()) {
-                for (var partition : topic.partitions()) {
-                    if (partition.errorCode() == Errors.NONE.code() && partition.offset() >= 0) {
-                        ends.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
-                    }
-                }
-            }
+            OffsetRequests.ask(client, OffsetRequests.End.LOG_END, epochs, 2 * timeoutMs)
+                    .forEach((partition, answer) -> {
+                        if (answer.hasOffset()) {
+                            ends.put(partition, answer.offset());
+                        }
+                    });
         } catch (NodeClient.Failure | UnsupportedVersionException silent) {
             return Map.of();
         }

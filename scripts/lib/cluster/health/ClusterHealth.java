@@ -19,6 +19,7 @@ import scripts.lib.core.kafka.PartitionState;
  *
  * @param brokers the IDs of all brokers that are registered or host a replica, in ascending order
  * @param uncertainBrokers the brokers that are neither provably serving nor provably down
+ * @param replication what the leaders and the followers showed when they were asked
  * @param blockedTopics the internal topics that the cluster is unable to create
  * @param links the faults of the links between nodes, which are known only for the local cluster
  * @param uncleanTopics the topics that allow unclean elections
@@ -30,6 +31,7 @@ public record ClusterHealth(
         List<NodeProblem> nodeProblems,
         Set<Integer> uncertainBrokers,
         List<PartitionReplicas> partitions,
+        Replication replication,
         List<BlockedTopic> blockedTopics,
         List<Unchecked> unchecked,
         Optional<LinkFaults> links,
@@ -48,6 +50,7 @@ public record ClusterHealth(
                 problems,
                 Set.of(),
                 List.of(),
+                Replication.UNOBSERVED,
                 List.of(),
                 List.of(rest),
                 Optional.empty(),
@@ -118,8 +121,15 @@ public record ClusterHealth(
     }
 
     long reassignmentCount() {
+        return partitions.stream().filter(PartitionReplicas::isBeingReassigned).count();
+    }
+
+    /** Counts the partitions that are healthy according to the metadata, although this client can't use them. */
+    long unservedCount() {
+        Set<Integer> down = downBrokers();
         return partitions.stream()
-                .filter(partition -> !partition.adding().isEmpty())
+                .filter(partition -> replication.unserved().contains(partition.partition()))
+                .filter(partition -> partition.state(down, !quorum.isLost()) == PartitionState.HEALTHY)
                 .count();
     }
 
@@ -163,6 +173,13 @@ public record ClusterHealth(
         boolean needsEligibleLeader = !hasLeader && !partition.eligibleLeaders().isEmpty();
         List<Integer> needed = needsEligibleLeader ? partition.eligibleLeaders() : partition.missing(down);
 
+        List<Integer> hiddenLeaders = partition.isr().stream()
+                .filter(nodesWithProblem(Kind.MISSING_LISTENER::equals)::contains)
+                .toList();
+        if (!hasLeader && !hiddenLeaders.isEmpty()) {
+            return "add this client's listener to node " + HealthText.joinIds(hiddenLeaders);
+        }
+
         List<Integer> neededButDown = needed.stream().filter(down::contains).toList();
         if (!neededButDown.isEmpty()) {
             if (nodesWithProblem(kind -> kind == Kind.STARTING_BROKER).containsAll(neededButDown)) {
@@ -189,6 +206,10 @@ public record ClusterHealth(
                 .toList();
         if (!neededTwins.isEmpty()) {
             return "stop the second process of node " + HealthText.joinIds(neededTwins);
+        }
+
+        if (nodesWithProblem(Kind.UNREACHABLE_LEADER::equals).contains(partition.leader())) {
+            return "correct the inter-broker address of node " + partition.leader();
         }
 
         if (hasLeader && needed.isEmpty()) {

@@ -2,7 +2,10 @@ package scripts.lib.cluster.health;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 import scripts.lib.cluster.health.BlockedTopic.InternalTopic;
 import scripts.lib.core.cli.Cli;
@@ -65,6 +68,57 @@ final class FailoverNotes {
                     + tools.electPreferredLeaders());
         }
         return notes;
+    }
+
+    /** Returns the notes that advise moving replicas. Without a quorum, none can be moved. */
+    static List<String> aboutPlacement(
+            List<PartitionReplicas> partitions,
+            List<BrokerStatus> brokers,
+            QuorumHealth quorum,
+            List<NodeProblem> problems) {
+        List<String> notes = new ArrayList<>();
+        if (!quorum.isLost()) {
+            aboutRacks(partitions, brokers).ifPresent(notes::add);
+            aboutDeadBrokers(partitions, problems).ifPresent(notes::add);
+        }
+        return notes;
+    }
+
+    /** Names the topics that have all replicas of a partition in one rack, although the cluster has several. */
+    private static Optional<String> aboutRacks(List<PartitionReplicas> partitions, List<BrokerStatus> brokers) {
+        Map<Integer, String> racks = brokers.stream()
+                .filter(broker -> broker.node().hasRack())
+                .collect(Collectors.toMap(
+                        BrokerStatus::id, broker -> broker.node().rack()));
+        List<String> topics = partitions.stream()
+                .filter(partition ->
+                        partition.replicas().size() > 1 && racks.keySet().containsAll(partition.replicas()))
+                .filter(partition ->
+                        partition.replicas().stream().map(racks::get).distinct().count() == 1)
+                .map(partition -> Cli.printable(partition.topic()))
+                .distinct()
+                .toList();
+        if (topics.isEmpty() || Set.copyOf(racks.values()).size() < 2) {
+            return Optional.empty();
+        }
+
+        return Optional.of("In " + Phrases.firstOf(topics, MAX_NAMES) + ", a partition has all of its replicas in one"
+                + " rack, so it goes offline if that rack fails. Move a replica with kafka-reassign-partitions.sh.");
+    }
+
+    /** No request tells whether a dead broker will return. */
+    private static Optional<String> aboutDeadBrokers(List<PartitionReplicas> partitions, List<NodeProblem> problems) {
+        List<Integer> dead = problems.stream()
+                .filter(problem -> problem.kind() == NodeProblem.Kind.DEAD_BROKER)
+                .map(NodeProblem::node)
+                .filter(id -> partitions.stream()
+                        .anyMatch(partition -> partition.replicas().contains(id)))
+                .toList();
+        String condition = dead.size() == 1 ? " is gone for good, move its" : " are gone for good, move their";
+        return dead.isEmpty()
+                ? Optional.empty()
+                : Optional.of("If " + HealthText.nodes("broker", dead) + condition
+                        + " replicas with kafka-reassign-partitions.sh.");
     }
 
     private static boolean couldMoveBack(PartitionReplicas partition, List<Integer> servingBrokers) {

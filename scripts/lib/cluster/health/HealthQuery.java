@@ -91,6 +91,7 @@ public final class HealthQuery {
                 executor.submit(new AddressSurvey(connection, view, executor)::findSeparateClusters);
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
+        BrokerAddressQuery addressQuery = new BrokerAddressQuery(brokerQuery, firstProbes);
         QuorumHealth quorum = quorumQuery.run();
         unchecked.addAll(quorumQuery.unchecked());
         if (!separate.get().isEmpty()) {
@@ -102,10 +103,11 @@ public final class HealthQuery {
             Progress progress = quorumQuery.progressOf(broker.id());
             return broker.responds() ? progress == Progress.SILENT : progress.provesAlive();
         });
-        List<Integer> serving = brokers.stream()
+        List<BrokerStatus> running = brokers.stream()
                 .filter(broker -> broker.responds() && !broker.node().isFenced())
-                .map(BrokerStatus::id)
                 .toList();
+        List<Integer> serving = running.stream().map(BrokerStatus::id).toList();
+        List<Integer> listed = brokers.stream().map(BrokerStatus::id).toList();
 
         // The ISRs are read last. An earlier ISR could still contain a broker that has been restarted since.
         LogDirQuery logDirs = new LogDirQuery(admin, serving, connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
@@ -114,8 +116,11 @@ public final class HealthQuery {
         logDirs.await();
         PartitionQuery partitions = new PartitionQuery(admin);
         partitions.run();
-        partitions.reportForeign(
-                view.isApacheKafka(), brokers.stream().map(BrokerStatus::id).toList());
+        ReplicaSurvey survey = quorum.isLost()
+                ? ReplicaSurvey.NONE
+                : ReplicaSurvey.take(
+                        connection, executor, running, partitions, addressQuery, demandFor(view, partitions));
+        partitions.reportForeign(view.isApacheKafka(), listed);
         unchecked.addAll(logDirs.unchecked());
         findHiddenTopics(logDirs, partitions).ifPresent(unchecked::add);
 
@@ -129,10 +134,11 @@ public final class HealthQuery {
                 brokers,
                 byVoter(controllerPorts),
                 partitions.partitions(),
+                MissingListeners.find(connection, view, partitions.partitions(), listed, quorumQuery::progressOf),
                 areAllTopicsKnown));
         unchecked.addAll(nodes.unchecked());
 
-        addPartitionDetails(partitions, quorum, nodes, serving);
+        addPartitionDetails(partitions, quorum, nodes, serving, survey);
         InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes, serving);
         brokerQuery.findUnprovenAddresses(brokers).ifPresent(unchecked::add);
         Set<String> unclean = partitions.findUncleanTopics(connection.requestTimeoutMs());
@@ -143,6 +149,12 @@ public final class HealthQuery {
         problems.addAll(quorumQuery.findDuplicateIds());
         VoterAddresses addresses = new VoterAddresses(quorum, controllerPorts);
         problems.addAll(addresses.problems());
+        problems.addAll(survey.addresses().problems());
+
+        var findings = new ReplicationFindings(
+                partitions.partitions(), survey.evidence(), diagnosedBrokers(nodes, problems, listed));
+        problems.addAll(findings.problems());
+        unchecked.addAll(findings.unchecked());
 
         KafkaTools tools = connection.tools();
         problems.replaceAll(tools::addCommand);
@@ -150,18 +162,43 @@ public final class HealthQuery {
 
         List<String> notes =
                 FailoverNotes.of(partitions.partitions(), serving, internal.withOneReplica(), unclean, tools);
+        notes.addAll(FailoverNotes.aboutPlacement(partitions.partitions(), brokers, quorum, problems));
+        notes.addAll(ThrottleNotes.query(connection, admin, brokerQuery::settingsOf, partitions.partitions(), serving));
         addresses.assumption().ifPresent(notes::add);
+        notes.addAll(new ReplicationNotes(partitions.partitions(), survey).list(nodeToRestart));
         return new ClusterHealth(
                 quorum,
                 nodes.brokers(),
                 problems,
                 nodes.uncertainBrokers(),
                 partitions.partitions(),
+                Replication.of(partitions.partitions(), survey.evidence()),
                 internal.blocked(),
                 unchecked,
                 LocalLinks.read(dataDir, brokerQuery.clusterId()),
                 unclean,
                 notes);
+    }
+
+    /** Other servers may ignore the replica ID of a request, so their followers aren't asked. */
+    private ReplicationProbe.Demand demandFor(NodeView view, PartitionQuery partitions) {
+        if (!view.isApacheKafka()) {
+            return ReplicationProbe.Demand.LEADERS_ONLY;
+        }
+
+        boolean needsFollowers = nodeToRestart.isPresent()
+                && partitions.partitions().stream()
+                        .anyMatch(partition -> partition.replicas().contains(nodeToRestart.get()));
+        return needsFollowers ? ReplicationProbe.Demand.TWO_SAMPLES : ReplicationProbe.Demand.ONE_SAMPLE;
+    }
+
+    /** Returns the brokers whose diagnosis already explains why they didn't answer for their partitions. */
+    private static Set<Integer> diagnosedBrokers(
+            NodeDiagnosis nodes, List<NodeProblem> problems, List<Integer> listed) {
+        Set<Integer> diagnosed = new TreeSet<>(nodes.uncertainBrokers());
+        diagnosed.retainAll(listed);
+        diagnosed.addAll(NodeProblem.unusableBrokers(problems));
+        return diagnosed;
     }
 
     /** A broker's listener accepts the connection, but not a request for a vote. */
@@ -191,7 +228,11 @@ public final class HealthQuery {
     }
 
     private void addPartitionDetails(
-            PartitionQuery partitions, QuorumHealth quorum, NodeDiagnosis nodes, List<Integer> serving)
+            PartitionQuery partitions,
+            QuorumHealth quorum,
+            NodeDiagnosis nodes,
+            List<Integer> serving,
+            ReplicaSurvey survey)
             throws InterruptedException {
         int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE);
         if (!quorum.isLost()) {
@@ -204,6 +245,7 @@ public final class HealthQuery {
         partitions.addMinIsrs(
                 partition -> cap != MinIsrCap.CAPPED
                         || partition.liveIsr(down).size() < partition.replicas().size()
+                        || survey.hasSlowFollower(partition)
                         || nodeToRestart.isPresent(),
                 cap,
                 nodeToRestart.isPresent() ? serving : List.of(),

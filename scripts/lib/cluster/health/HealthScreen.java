@@ -65,7 +65,13 @@ public final class HealthScreen {
     /** Returns lines that count the healthy partitions and list the remaining advice and the unchecked parts. */
     private List<String> footer() {
         List<String> lines = new ArrayList<>();
-        int healthyCount = health.partitions().size() - partitionProblems.size();
+        int unservedCount = (int) health.unservedCount();
+        if (unservedCount > 0) {
+            lines.add("No leader answered this client for " + HealthText.count(unservedCount, "partition")
+                    + " with a full ISR.");
+        }
+
+        int healthyCount = health.partitions().size() - partitionProblems.size() - unservedCount;
         if (healthyCount > 0 && !partitionProblems.isEmpty()) {
             lines.add(HealthText.partitionsIn(PartitionState.HEALTHY, healthyCount) + ".");
         }

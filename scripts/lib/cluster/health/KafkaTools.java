@@ -15,6 +15,11 @@ record KafkaTools(String addresses, Optional<Path> clientFile) {
                 + " --election-type preferred --all-topic-partitions";
     }
 
+    String deleteSetting(int broker, String name) {
+        return "kafka-configs.sh " + connection("--command-config") + " --alter --broker " + broker
+                + " --delete-config " + name;
+    }
+
     /** Completes the advice for the problems that a tool fixes. A command that ends the text is never wrapped. */
     NodeProblem addCommand(NodeProblem problem) {
         return switch (problem.kind()) {

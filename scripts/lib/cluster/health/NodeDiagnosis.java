@@ -23,6 +23,7 @@ final class NodeDiagnosis {
      * Everything that the queries found out about the nodes.
      *
      * @param controllerPorts the result of a connection attempt to each voter whose address is known
+     * @param withoutListener the running brokers that lack this client's listener
      * @param areAllTopicsKnown whether {@code partitions} is provably complete
      */
     record Evidence(
@@ -31,6 +32,7 @@ final class NodeDiagnosis {
             List<BrokerStatus> brokers,
             Map<Integer, ControllerPort> controllerPorts,
             List<PartitionReplicas> partitions,
+            Set<Integer> withoutListener,
             boolean areAllTopicsKnown) {}
 
     record ControllerPort(String address, boolean isOpen) {}
@@ -174,10 +176,11 @@ final class NodeDiagnosis {
      */
     private void diagnoseUnlistedBroker(int id) {
         Progress progress = progressOf(id);
-        if (inSharedIsr.contains(id)) {
-            if (progress != Progress.CAUGHT_UP) {
-                uncertain.add(id);
-            }
+        if (evidence.withoutListener().contains(id)) {
+            uncertain.add(id);
+            problems.add(new NodeProblem(Kind.MISSING_LISTENER, id, ""));
+        } else if (inSharedIsr.contains(id)) {
+            uncertain.add(id);
         } else if (progress.provesAlive()) {
             uncertain.add(id);
             problems.add(new NodeProblem(Kind.STARTING_BROKER, id, ""));

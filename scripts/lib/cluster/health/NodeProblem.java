@@ -59,6 +59,21 @@ public record NodeProblem(Kind kind, int node, String location, String advice) {
                 "advertises an address that cannot be reached from here",
                 "advertise addresses that cannot be reached from here",
                 "correct advertised.listeners, unless node %d is starting"),
+        MISSING_LISTENER(
+                "broker",
+                "is running, but has no address for this client",
+                "are running, but have no addresses for this client",
+                "add this client's listener to listeners and advertised.listeners on node %d"),
+        NOT_SERVING(
+                "broker",
+                "doesn't serve some of the partitions that it leads",
+                "don't serve some of the partitions that they lead",
+                "see the log of node %d, unless the partitions are new"),
+        UNREACHABLE_LEADER(
+                "broker",
+                "advertises an inter-broker address that refuses connections",
+                "advertise inter-broker addresses that refuse connections",
+                "correct the inter-broker address in advertised.listeners on node %d"),
         DEAD_VOTER("voter", "is dead", "are dead", "start node %d"),
         REPLACED_VOTER(
                 "voter",
@@ -162,6 +177,15 @@ public record NodeProblem(Kind kind, int node, String location, String advice) {
                 .filter(problem -> problem.kind.isBrokerDown())
                 .map(NodeProblem::node)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the brokers that can't be expected to answer this client for their partitions. */
+    static Set<Integer> unusableBrokers(List<NodeProblem> problems) {
+        Set<Integer> brokers = downBrokers(problems);
+        problems.stream()
+                .filter(problem -> problem.kind == Kind.MISSING_LISTENER || problem.kind == Kind.OFFLINE_DIRECTORY)
+                .forEach(problem -> brokers.add(problem.node));
+        return brokers;
     }
 
     NodeProblem withAdvice(String other) {

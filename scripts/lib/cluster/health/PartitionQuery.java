@@ -8,9 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.MinIsrs;
@@ -18,7 +19,7 @@ import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.Reassignments;
 
 /** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
-final class PartitionQuery {
+final class PartitionQuery implements ReplicationQuery.Metadata {
     /** The settings are expensive for a broker, so a mere note isn't worth reading more of them. */
     private static final int MAX_TOPICS_FOR_NOTES = 500;
 
@@ -48,14 +49,37 @@ final class PartitionQuery {
         Map<String, Integer> failuresByReason = new TreeMap<>();
         for (var response : new TreeMap<>(admin.describeTopics(topics).topicNameValues()).entrySet()) {
             try {
-                for (TopicPartitionInfo partition : response.getValue().get().partitions()) {
-                    partitions.add(PartitionReplicas.of(response.getKey(), partition));
-                }
+                partitions.addAll(partitionsOf(response.getValue().get()));
             } catch (ExecutionException e) {
                 countFailure(failuresByReason, e, "the principal needs DESCRIBE on them");
             }
         }
         addUnchecked("the partitions", failuresByReason);
+    }
+
+    /** If a request fails, the topic keeps its partitions. Call this before adding any details. */
+    @Override
+    public void refresh(Set<String> stale) throws InterruptedException {
+        Map<String, List<PartitionReplicas>> byTopic = partitions.stream()
+                .collect(Collectors.groupingBy(PartitionReplicas::topic, TreeMap::new, Collectors.toList()));
+        for (var response : admin.describeTopics(stale).topicNameValues().entrySet()) {
+            try {
+                byTopic.put(response.getKey(), partitionsOf(response.getValue().get()));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                    byTopic.remove(response.getKey());
+                }
+            }
+        }
+
+        partitions.clear();
+        byTopic.values().forEach(partitions::addAll);
+    }
+
+    private static List<PartitionReplicas> partitionsOf(TopicDescription topic) {
+        return topic.partitions().stream()
+                .map(partition -> PartitionReplicas.of(topic.name(), partition))
+                .toList();
     }
 
     Set<String> topics() {
@@ -67,7 +91,8 @@ final class PartitionQuery {
         return isListed;
     }
 
-    List<PartitionReplicas> partitions() {
+    @Override
+    public List<PartitionReplicas> partitions() {
         return partitions;
     }
 
@@ -104,7 +129,7 @@ final class PartitionQuery {
         return replicated;
     }
 
-    /** Marks the replicas that a reassignment is adding. This needs an active controller. */
+    /** Marks the replicas that a reassignment is adding or removing. This needs an active controller. */
     void addReassignments(int timeoutMs) throws InterruptedException {
         if (partitions.stream().allMatch(PartitionReplicas::hasFullIsr)) {
             return;

@@ -22,10 +22,16 @@ import scripts.lib.core.util.Phrases;
  *
  * @param isDown whether the node is down in all of its roles
  * @param unwritable the partitions that would reject writes with acks=all during the restart
+ * @param causes why those partitions are at risk, if the metadata doesn't show it
  * @param unchecked the missing evidence that could make the restart unsafe
  */
 public record RestartForecast(
-        int node, boolean isDown, ClusterHealth health, List<PartitionReplicas> unwritable, List<Unchecked> unchecked) {
+        int node,
+        boolean isDown,
+        ClusterHealth health,
+        List<PartitionReplicas> unwritable,
+        List<String> causes,
+        List<Unchecked> unchecked) {
     private static final int MAX_LISTED_TOPICS = 8;
 
     /** @throws Cli.Exit if the node wasn't found */
@@ -38,15 +44,19 @@ public record RestartForecast(
                 || (health.downBrokers().contains(node)
                         && !health.uncertainBrokers().contains(node));
         if (isBrokerDown && isVoterDown(health, node)) {
-            return new RestartForecast(node, true, health, List.of(), List.of());
+            return new RestartForecast(node, true, health, List.of(), List.of(), List.of());
         }
 
         if (health.quorum().isLost() && !isResponding(health, node)) {
             var state = Unchecked.of("whether it is really down", "no active controller was found");
-            return new RestartForecast(node, false, health, List.of(), List.of(state));
+            return new RestartForecast(node, false, health, List.of(), List.of(), List.of(state));
         }
 
-        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.downBrokers());
+        List<PartitionReplicas> unwritable = findUnwritable(health, health.partitions(), node, health.downBrokers());
+        RestartRisks risks = new RestartRisks(health, node);
+        if (unwritable.isEmpty() && !risks.endangered().isEmpty()) {
+            return new RestartForecast(node, false, health, risks.endangered(), risks.causes(), unchecked);
+        }
 
         // The replicas on a failed disk stay in the ISR until the controller reacts.
         Set<Integer> doubtful = health.nodesWithProblem(Kind.OFFLINE_DIRECTORY::equals);
@@ -59,7 +69,16 @@ public record RestartForecast(
         if (!isBrokerDown) {
             possiblyDown.remove(node);
         }
-        if (unwritable.isEmpty() && !findUnwritable(health, node, possiblyDown).isEmpty()) {
+        List<PartitionReplicas> reliable = health.partitions().stream()
+                .map(partition -> partition.replicas().contains(node)
+                        ? health.replication().withoutLagging(partition)
+                        : partition)
+                .toList();
+        boolean dependsOnDoubtful =
+                !findUnwritable(health, reliable, node, possiblyDown).isEmpty();
+        if (unwritable.isEmpty()
+                && (dependsOnDoubtful || !risks.unprovenLeaders().isEmpty())) {
+            doubtful.addAll(risks.unprovenLeaders());
             String subject = "the state of " + HealthText.nodes("broker", doubtful);
             unchecked.add(Unchecked.of(subject, "writes with acks=all depend on it"));
         }
@@ -68,7 +87,7 @@ public record RestartForecast(
             unchecked.add(
                     Unchecked.of("whether the slow links cause timeouts", "the restart is safe only if they don't"));
         }
-        return new RestartForecast(node, false, health, unwritable, unchecked);
+        return new RestartForecast(node, false, health, unwritable, List.of(), unchecked);
     }
 
     private static void requireNode(ClusterHealth health, int node, List<Unchecked> unchecked) {
@@ -107,11 +126,12 @@ public record RestartForecast(
     }
 
     /** Other partitions can be affected too, if their brokers can't reach the next active controller. */
-    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, Set<Integer> downBrokers) {
+    private static List<PartitionReplicas> findUnwritable(
+            ClusterHealth health, List<PartitionReplicas> partitions, int node, Set<Integer> downBrokers) {
         ImpactModel now = health.model(downBrokers);
         ImpactModel during = health.modelWithout(node, downBrokers);
         boolean isServing = !now.downBrokers().contains(node);
-        return health.partitions().stream()
+        return partitions.stream()
                 .filter(partition -> (isServing && partition.replicas().contains(node)) || partition.isWritableIn(now))
                 .filter(partition -> !partition.isWritableIn(during))
                 .toList();
@@ -218,9 +238,7 @@ public record RestartForecast(
 
     /** Describes the impact on writes and on the quorum. If the quorum would be lost, that comes first. */
     private String describeImpact() {
-        String writes = unwritable.isEmpty()
-                ? "Writes with acks=all would continue"
-                : "Writes with acks=all would fail for " + describeUnwritable();
+        String writes = describeWrites();
         if (!health.quorum().isKnown()) {
             return writes;
         }
@@ -229,6 +247,16 @@ public record RestartForecast(
             return writes + ". The quorum would survive" + describeRemainingVoters();
         }
         return "The quorum would be lost" + describeRemainingVoters() + (unwritable.isEmpty() ? "" : ". " + writes);
+    }
+
+    private String describeWrites() {
+        if (unwritable.isEmpty()) {
+            return "Writes with acks=all would continue";
+        }
+        return causes.isEmpty()
+                ? "Writes with acks=all would fail for " + describeUnwritable()
+                : "Writes with acks=all could fail for " + describeUnwritable() + ", because "
+                        + String.join(", and ", causes);
     }
 
     private String describeRemainingVoters() {

@@ -51,7 +51,7 @@ record VoterAddresses(QuorumHealth quorum, Map<Node, PortState> ports) {
     private Optional<NodeProblem> diagnoseFollower(int voter) {
         for (Node endpoint : endpointsOf(voter)) {
             boolean isWrong = ports.get(endpoint) == PortState.CLOSED || ports.get(endpoint) == PortState.UNKNOWN;
-            if (isWrong && accepts(quorum.controller())) {
+            if (isWrong && accepts(quorum.controller()) && !LoopbackNames.explainsRefusal(endpoint, ports)) {
                 return Optional.of(new NodeProblem(Kind.UNREACHABLE_VOTER, voter, Endpoint.address(endpoint)));
             } else if (!votersAt(endpoint).equals(Set.of(voter))) {
                 return Optional.of(new NodeProblem(Kind.SHARED_VOTER_ADDRESS, voter, Endpoint.address(endpoint)));

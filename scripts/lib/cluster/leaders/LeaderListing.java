@@ -16,6 +16,7 @@ import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.kafka.QuorumStatus;
 
 /**
  * Each partition's leader, replicas and ISR at one moment, according to the broker with the newest metadata.
@@ -26,6 +27,7 @@ import scripts.lib.core.connection.NodeClient;
 public record LeaderListing(
         int broker,
         MetadataSource.Freshness freshness,
+        QuorumStatus quorum,
         List<PartitionMetadata> partitions,
         Map<String, Errors> topicErrors,
         List<Integer> silentBrokers) {
@@ -68,6 +70,7 @@ public record LeaderListing(
                 .filter(id -> source.state().portOf(id).hasFailed())
                 .sorted()
                 .toList();
-        return new LeaderListing(source.broker().id(), source.freshness(), partitions, topicErrors, silent);
+        return new LeaderListing(
+                source.broker().id(), source.freshness(), source.state().status(), partitions, topicErrors, silent);
     }
 }

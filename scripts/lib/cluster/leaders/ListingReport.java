@@ -95,7 +95,12 @@ public final class ListingReport {
                         listing.broker());
             case UNKNOWN ->
                 reporter.say(
-                        "The cluster doesn't describe a quorum to this client, so the metadata may be out of date.");
+                        "%s, so the metadata may be out of date.",
+                        switch (listing.quorum()) {
+                            case NOT_SHOWN -> "The active controller didn't respond in time";
+                            case FAILED -> "The request for the quorum failed";
+                            default -> "The cluster doesn't describe a quorum to this client";
+                        });
             case CURRENT -> {}
         }
 

@@ -16,7 +16,8 @@ import scripts.lib.core.observer.ClusterObserver;
 
 /**
  * The broker with the newest metadata, and how far that metadata can be trusted. An active controller adds a record to
- * the metadata log twice a second, so the offset of a broker that follows it must advance.
+ * the metadata log twice a second, so the offset of a broker that follows it must advance. If those records are
+ * turned off, the broker must have the whole log instead.
  */
 record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
     /** This is enough to confirm that the quorum is lost if most voters are down, or that a broker is paused. */
@@ -28,7 +29,7 @@ record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
         FROZEN,
         /** The metadata is behind or didn't advance, but there is no proof that the quorum is lost. */
         MAYBE_FROZEN,
-        /** The cluster doesn't describe its quorum to this client, or uses ZooKeeper. */
+        /** The quorum wasn't described to this client, or the cluster uses ZooKeeper. */
         UNKNOWN
     }
 
@@ -61,8 +62,13 @@ record MetadataSource(Node broker, Freshness freshness, ClusterState state) {
                 .max(Comparator.comparingLong(observer::offsetOf))
                 .orElse(observer.contact.node());
         boolean hasAdvanced = observer.offsetOf(newest) > firstOffsets.getOrDefault(newest.id(), Long.MAX_VALUE);
-        return new MetadataSource(
-                newest, judge(state, hasAdvanced && state.usableBrokers().contains(newest)), state);
+        boolean hasWholeLog = observer.offsetOf(newest) >= 0
+                && state.activeQuorum()
+                        .filter(quorum -> observer.offsetOf(newest) + 1 >= quorum.highWatermark())
+                        .isPresent();
+        boolean isFollowing =
+                (hasAdvanced || hasWholeLog) && state.usableBrokers().contains(newest);
+        return new MetadataSource(newest, judge(state, isFollowing), state);
     }
 
     private static Freshness judge(ClusterState state, boolean isFollowing) {

@@ -109,7 +109,7 @@ public final class Observations {
                 && isClusterGone()) {
             cluster = view;
         }
-        if (!view.mayComeFrom(id) || !isOwn(view)) {
+        if (!view.mayComeFrom(id) || !isOwn(view) || hasSuccessor(id, view)) {
             onNodeReacted(id, PortState.SILENT);
             historyOf(id).isTaken = true;
             return;
@@ -127,6 +127,19 @@ public final class Observations {
         }
         onNodeReacted(id, PortState.RESPONDS);
         port.offset = view.isController() ? -1 : view.offset();
+    }
+
+    /** A fenced broker that is still registered may have left its address to a broker with another ID. */
+    private boolean hasSuccessor(int id, NodeView view) {
+        boolean isRunning =
+                sample.filter(quorum -> quorum.runningNodes().contains(id)).isPresent();
+        return !isRunning
+                && view.nodes().stream()
+                        .filter(own -> own.id() == id && own.isFenced())
+                        .anyMatch(own -> view.nodes().stream()
+                                .filter(other -> !other.isFenced())
+                                .anyMatch(other -> other.port() == own.port()
+                                        && other.host().equals(own.host())));
     }
 
     /** An isolated broker keeps serving its old metadata, so only the most advanced view counts. */

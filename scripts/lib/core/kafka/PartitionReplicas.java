@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
  *     if the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
  * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
  * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
+ * @param removing the replicas that a reassignment will remove once it is complete
  */
 public record PartitionReplicas(
         TopicPartition partition,
@@ -28,7 +29,8 @@ public record PartitionReplicas(
         List<Integer> replicas,
         List<Integer> eligibleLeaders,
         int minIsr,
-        List<Integer> adding) {
+        List<Integer> adding,
+        List<Integer> removing) {
     public static final int NO_LEADER_ID = -1;
 
     /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
@@ -47,6 +49,7 @@ public record PartitionReplicas(
                 ClusterNodes.ids(partition.replicas()),
                 isr.isEmpty() ? sortedIds(partition.elr()) : isr,
                 UNKNOWN_MIN_ISR,
+                List.of(),
                 List.of());
     }
 
@@ -65,11 +68,16 @@ public record PartitionReplicas(
 
     public PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
         int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
-        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+        return new PartitionReplicas(
+                partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding, removing);
     }
 
-    public PartitionReplicas withAdding(List<Integer> addingReplicas) {
-        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
+    public PartitionReplicas withReassignment(List<Integer> added, List<Integer> removed) {
+        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, added, removed);
+    }
+
+    public boolean isBeingReassigned() {
+        return !adding.isEmpty() || !removing.isEmpty();
     }
 
     /** Like Kafka's own tools, this leaves out the replicas that a reassignment is adding. */

@@ -16,9 +16,11 @@ public record Reassignments(Map<TopicPartition, PartitionReassignment> byPartiti
                 admin.listPartitionReassignments(options).reassignments().get());
     }
 
-    /** Returns the partition with the replicas that are being added. */
+    /** Returns the partition with the replicas that are being added or removed. */
     public PartitionReplicas applyTo(PartitionReplicas partition) {
         PartitionReassignment reassignment = byPartition.get(partition.partition());
-        return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
+        return reassignment == null
+                ? partition
+                : partition.withReassignment(reassignment.addingReplicas(), reassignment.removingReplicas());
     }
 }

@@ -145,7 +145,7 @@ public record Snapshot(
 
     List<PartitionReplicas> reassigned() {
         return watched.partitions().stream()
-                .filter(partition -> !partition.adding().isEmpty())
+                .filter(PartitionReplicas::isBeingReassigned)
                 .toList();
     }
 

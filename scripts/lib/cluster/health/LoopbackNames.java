@@ -1,0 +1,39 @@
+package scripts.lib.cluster.health;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import scripts.lib.core.kafka.PortState;
+
+/** Debian and other systems map a machine's own name to loopback, while the other machines get its real address. */
+final class LoopbackNames {
+    /** These hosts mean the same on every machine. */
+    private static final Pattern LITERAL = Pattern.compile("(?i)localhost|[\\d.]+|.*:.*");
+
+    private LoopbackNames() {}
+
+    /** Returns true if a refusal may only be the result of this machine's own view of the host's name. */
+    static boolean explainsRefusal(Node endpoint, Map<Node, PortState> ports) {
+        if (ports.get(endpoint) != PortState.CLOSED
+                || LITERAL.matcher(endpoint.host()).matches()) {
+            return false;
+        }
+
+        boolean doesNameWork = ports.keySet().stream()
+                .anyMatch(
+                        other -> other.host().equalsIgnoreCase(endpoint.host()) && ports.get(other) == PortState.OPEN);
+        return !doesNameWork && isLoopback(endpoint.host());
+    }
+
+    /** Call this only for a host that has been tried, so that its address is cached. */
+    static boolean isLoopback(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+}

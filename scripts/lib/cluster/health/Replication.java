@@ -1,0 +1,73 @@
+package scripts.lib.cluster.health;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.cluster.health.PartitionEvidence.Pace;
+import scripts.lib.core.kafka.PartitionReplicas;
+
+/**
+ * The conclusions from the brokers' own answers about their partitions.
+ *
+ * @param unserved the partitions that have a leader according to the metadata, but for which it didn't answer
+ * @param lagging the in-sync replicas that a restart can't count on
+ */
+record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
+    static final Replication UNOBSERVED = new Replication(Set.of(), Set.of());
+
+    /** A broker that is behind in one partition must show in each of the others that it keeps up there. */
+    static Replication of(List<PartitionReplicas> partitions, Map<TopicPartition, PartitionEvidence> evidence) {
+        Set<Integer> behindSomewhere = new TreeSet<>();
+        for (PartitionReplicas partition : partitions) {
+            PartitionEvidence seen = evidence.getOrDefault(partition.partition(), PartitionEvidence.NONE);
+            behindSomewhere.addAll(seen.brokersWhosePace(Pace.BEHIND::equals));
+            if (seen.isServed()) {
+                behindSomewhere.addAll(partition.missing(Set.of()));
+            }
+        }
+
+        Replication found = new Replication(new HashSet<>(), new HashSet<>());
+        for (PartitionReplicas partition : partitions) {
+            if (evidence.containsKey(partition.partition())) {
+                found.add(partition, evidence.get(partition.partition()), behindSomewhere);
+            }
+        }
+        return found;
+    }
+
+    private void add(PartitionReplicas partition, PartitionEvidence seen, Set<Integer> behindSomewhere) {
+        TopicPartition name = partition.partition();
+        if (!seen.isServed()) {
+            unserved.add(name);
+        }
+        seen.brokersWhosePace(Pace::rulesOutReplica).forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
+
+        if (seen.isIdle()) {
+            partition.isr().stream()
+                    .filter(broker -> broker != partition.leader() && behindSomewhere.contains(broker))
+                    .forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
+        }
+    }
+
+    boolean isLagging(PartitionReplicas partition, int broker) {
+        return lagging.contains(new BrokerReplica(partition.partition(), broker));
+    }
+
+    /** Returns the partition as it will be if its lagging replicas leave the ISR. */
+    PartitionReplicas withoutLagging(PartitionReplicas partition) {
+        return new PartitionReplicas(
+                partition.partition(),
+                partition.leader(),
+                partition.isr().stream()
+                        .filter(broker -> !isLagging(partition, broker))
+                        .toList(),
+                partition.replicas(),
+                partition.eligibleLeaders(),
+                partition.minIsr(),
+                partition.adding(),
+                partition.removing());
+    }
+}

@@ -1,5 +1,7 @@
 package support;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -29,6 +31,7 @@ public final class PlainCluster {
     /** The listeners of each process. Nothing listens on the unused port. */
     public enum Port {
         CLIENT,
+        APPS,
         TLS,
         INTERNAL,
         CONTROLLER,
@@ -76,6 +79,10 @@ public final class PlainCluster {
         }
     }
 
+    public String get(int number, String name) {
+        return settings.get(number).getProperty(name);
+    }
+
     /** @param initialControllers the voters of a dynamic quorum with their directory IDs, or an empty string */
     public void format(int number, String clusterId, String initialControllers) throws Exception {
         Properties properties = settings.get(number);
@@ -85,7 +92,7 @@ public final class PlainCluster {
                 .setNodeId(Integer.parseInt(properties.getProperty("node.id")))
                 .setControllerListenerName(Port.CONTROLLER.name())
                 .setMetadataLogDirectory(logDirectory(number).toString())
-                .addDirectory(logDirectory(number).toString())
+                .setDirectories(List.of(properties.getProperty("log.dirs").split(",")))
                 .setHasDynamicQuorum(!properties.containsKey("controller.quorum.voters"));
         if (!initialControllers.isEmpty()) {
             formatter.setInitialControllers(DynamicVoters.parse(initialControllers));
@@ -138,11 +145,21 @@ public final class PlainCluster {
         processes.get(number).destroyForcibly().waitFor();
     }
 
-    /** Shuts a process down cleanly, changes its settings, and waits until its broker is back. */
-    public void restartWith(int number, String... pairs) throws Exception {
+    /** Shuts a process down cleanly. */
+    public void stop(int number) throws Exception {
         processes.get(number).destroy();
         TestCluster.await("the end of process " + number, () -> !isRunning(number));
+    }
 
+    /** Suspends a process until it is killed. */
+    public void pause(int number) throws Exception {
+        String pid = String.valueOf(processes.get(number).pid());
+        assertEquals(0, new ProcessBuilder("kill", "-STOP", pid).start().waitFor());
+    }
+
+    /** Shuts a process down cleanly, changes its settings, and waits until its broker is back. */
+    public void restartWith(int number, String... pairs) throws Exception {
+        stop(number);
         set(number, pairs);
         start(number);
         awaitBrokers(number);
@@ -182,11 +199,13 @@ public final class PlainCluster {
         properties.put("controller.listener.names", Port.CONTROLLER.name());
         properties.put("inter.broker.listener.name", Port.INTERNAL.name());
         properties.put(
-                "listener.security.protocol.map", "CLIENT:PLAINTEXT,TLS:SSL,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
+                "listener.security.protocol.map",
+                "CLIENT:PLAINTEXT,APPS:PLAINTEXT,TLS:SSL,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
         properties.put("log.cleaner.dedupe.buffer.size", "2097152");
         properties.put("auto.leader.rebalance.enable", "false");
         properties.put("broker.heartbeat.interval.ms", "500");
         properties.put("broker.session.timeout.ms", "5000");
+        properties.put("replica.lag.time.max.ms", String.valueOf(RestartTrial.REPLICA_LAG_TIME.toMillis()));
 
         // A busy machine must not cause an election, because some misconfigured quorums never finish one.
         properties.put("controller.quorum.fetch.timeout.ms", "5000");

@@ -1,42 +1,46 @@
 package support;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.core.cli.Cli;
 
 /**
- * Acts on the answers of health --restart. Kafka's own clients then show whether a yes was true. They use the brokers'
- * internal listener, so they work even if the clients' listener is misconfigured.
+ * Acts on the answers of health --restart. Kafka's own producer then shows whether a yes was true. It uses the same
+ * listener as health, because that is the client whom the answer concerns.
  */
 public final class RestartTrial {
-    private static final int WRITE_TIMEOUT_MS = 60_000;
+    /** A leader looks for slow followers twice in this time, so one leaves the ISR within one and a half times it. */
+    public static final Duration REPLICA_LAG_TIME = Duration.ofSeconds(6);
+
+    private static final Duration WRITING_TIME =
+            REPLICA_LAG_TIME.multipliedBy(3).dividedBy(2).plusSeconds(1);
 
     private final PlainCluster cluster;
+    private final SoundCluster users;
+    private final SoundCluster setup;
     private final int[] nodes;
 
-    public RestartTrial(PlainCluster cluster, int... nodes) {
+    /** @param setupListener a listener that the test never breaks */
+    public RestartTrial(PlainCluster cluster, SoundCluster users, PlainCluster.Port setupListener, int... nodes) {
         this.cluster = cluster;
+        this.users = users;
         this.nodes = nodes.clone();
+        setup = new SoundCluster(cluster.addresses(setupListener, nodes));
     }
 
     /** Returns the nodes that were approved. */
@@ -52,35 +56,42 @@ public final class RestartTrial {
 
     /** If health approves the restart, this kills the node, tests the cluster without it, and starts it again. */
     public boolean killIfApproved(int node) throws Exception {
-        String bootstrap = cluster.addresses(PlainCluster.Port.CLIENT, nodes);
-        TestCluster.Run answer = new SoundCluster(bootstrap).askForRestart(node);
-        if (answer.code() == Cli.OK) {
-            killAndTest(node, answer);
+        TestCluster.Run answer = users.askForRestart(node);
+        if (answer.code() != Cli.OK) {
+            return false;
         }
-        return answer.code() == Cli.OK;
-    }
 
-    private void killAndTest(int node, TestCluster.Run answer) throws Exception {
-        String bootstrap = cluster.addresses(PlainCluster.Port.INTERNAL, nodes);
-        Set<TopicPartition> writable = write(bootstrap, partitions(bootstrap));
-        assertFalse(writable.isEmpty(), "The trial needs a writable partition.");
-
+        Set<TopicPartition> partitions = partitions();
+        assertFalse(partitions.isEmpty(), "The trial needs a partition.");
         cluster.kill(node);
         try {
-            String claim = "health approved the restart of node " + node + ": " + answer;
-            assertDoesNotThrow(() -> createAndDeleteTopic(bootstrap, node), claim);
-            assertEquals(writable, write(bootstrap, writable), claim);
+            assertEquals(List.of(), findFailures(partitions), "health approved the restart: " + answer);
         } finally {
             cluster.start(node);
         }
 
         cluster.awaitBrokers(node);
-        new SoundCluster(bootstrap).awaitSettled();
+        setup.awaitSettled();
+        return true;
     }
 
-    private static Set<TopicPartition> partitions(String bootstrap) throws Exception {
+    /** Describes what doesn't work in the cluster as it is now. It tries the quorum, and writes to the partitions. */
+    public List<String> findFailures(Set<TopicPartition> partitions) throws Exception {
+        List<String> failures = new ArrayList<>();
+        try (WriteProbe probe = new WriteProbe(users.clientProperties())) {
+            probe.keepWriting(partitions, WRITING_TIME)
+                    .forEach((partition, reason) -> failures.add(partition + ": " + reason));
+        }
+
+        if (failures.isEmpty()) {
+            commitMetadataRecord().ifPresent(failures::add);
+        }
+        return failures;
+    }
+
+    private Set<TopicPartition> partitions() throws Exception {
         Set<TopicPartition> partitions = new HashSet<>();
-        try (Admin admin = TestCluster.admin(bootstrap)) {
+        try (Admin admin = TestCluster.admin(setup.bootstrap())) {
             var topics = admin.describeTopics(admin.listTopics().names().get());
             for (TopicDescription topic : topics.allTopicNames().get().values()) {
                 topic.partitions().forEach(each -> partitions.add(new TopicPartition(topic.name(), each.partition())));
@@ -89,47 +100,21 @@ public final class RestartTrial {
         return partitions;
     }
 
-    /** Only a working quorum can commit a new topic. A retry may find the topic of an attempt that timed out. */
-    private void createAndDeleteTopic(String bootstrap, int deadNode) throws Exception {
-        String name = "trial-" + UUID.randomUUID();
-        int liveNode = nodes[0] == deadNode ? nodes[1] : nodes[0];
-        try (Admin admin = TestCluster.admin(bootstrap)) {
-            try {
-                admin.createTopics(List.of(new NewTopic(name, Map.of(0, List.of(liveNode)))))
-                        .all()
-                        .get();
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof TopicExistsException)) {
-                    throw e;
-                }
-            }
-
-            TestCluster.await(
-                    "the new topic", () -> admin.listTopics().names().get().contains(name));
-            admin.deleteTopics(List.of(name)).all().get();
+    /** Only a working quorum can commit a new value of a setting. */
+    private Optional<String> commitMetadataRecord() throws InterruptedException {
+        var allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+        var value = new ConfigEntry("log.retention.ms", String.valueOf(System.currentTimeMillis()));
+        Admin admin = TestCluster.admin(setup.bootstrap());
+        try {
+            admin.incrementalAlterConfigs(
+                            Map.of(allBrokers, List.of(new AlterConfigOp(value, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            return Optional.of("the quorum: " + e.getCause());
+        } finally {
+            admin.close(Duration.ZERO);
         }
-    }
-
-    /** Returns the partitions that acknowledged a record with acks=all. */
-    private static Set<TopicPartition> write(String bootstrap, Set<TopicPartition> partitions)
-            throws InterruptedException {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", bootstrap, "acks", "all", "delivery.timeout.ms", WRITE_TIMEOUT_MS);
-        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-        Map<TopicPartition, Future<?>> sends = new HashMap<>();
-        for (TopicPartition each : partitions) {
-            sends.put(each, producer.send(new ProducerRecord<>(each.topic(), each.partition(), "key", "value")));
-        }
-        producer.close(Duration.ofMillis(WRITE_TIMEOUT_MS));
-
-        Set<TopicPartition> acknowledged = new HashSet<>(partitions);
-        for (TopicPartition each : partitions) {
-            try {
-                sends.get(each).get();
-            } catch (ExecutionException rejected) {
-                acknowledged.remove(each);
-            }
-        }
-        return acknowledged;
     }
 }

@@ -2,6 +2,7 @@ package support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
         return TestCluster.run(Health::run, TestCluster.with(options, "-b", bootstrap, config));
     }
 
-    public void awaitSettled() throws Exception {
+    /** Returns the settings with which any Kafka client can connect. */
+    public Properties clientProperties() throws IOException {
         Properties properties = new Properties();
         if (clientFile.isPresent()) {
             try (Reader file = Files.newBufferedReader(clientFile.get())) {
@@ -63,8 +65,11 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
             }
         }
         properties.put("bootstrap.servers", bootstrap);
+        return properties;
+    }
 
-        Admin admin = Admin.create(properties);
+    public void awaitSettled() throws Exception {
+        Admin admin = Admin.create(clientProperties());
         try {
             TestCluster.await("a settled cluster at " + bootstrap, () -> isSettled(admin));
         } finally {

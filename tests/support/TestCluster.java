@@ -323,7 +323,7 @@ public class TestCluster {
         return admin(Cli.Common.LAB_NODES);
     }
 
-    static Admin admin(String addresses) {
+    public static Admin admin(String addresses) {
         return Admin.create(Map.of(
                 "bootstrap.servers",
                 (Object) addresses,

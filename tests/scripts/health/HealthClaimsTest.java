@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import support.HealthAdvice;
+import support.NodeCertificates;
 import support.PlainCluster;
 import support.PlainCluster.Port;
 import support.RestartTrial;
@@ -49,7 +49,6 @@ class HealthClaimsTest {
     private static final int[] NODES = {1, 2, 3};
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final Port[] LISTENERS = {Port.CLIENT, Port.TLS, Port.INTERNAL, Port.CONTROLLER};
-    private static final String STORE_PASSWORD = "test-only";
 
     private final Path directory = TestCluster.HOME.resolve("health-claims");
     private final String clusterId = PlainCluster.newId();
@@ -63,8 +62,8 @@ class HealthClaimsTest {
     void startCluster() throws Exception {
         nodes = new PlainCluster(Files.createDirectories(directory));
         cluster = new SoundCluster(nodes.addresses(Port.CLIENT, NODES));
-        overTls = new SoundCluster(nodes.addresses(Port.TLS, NODES), Optional.of(createCertificates()));
-        trial = new RestartTrial(nodes, NODES);
+        overTls = new SoundCluster(nodes.addresses(Port.TLS, NODES), Optional.of(NodeCertificates.create(directory)));
+        trial = new RestartTrial(nodes, cluster, Port.INTERNAL, NODES);
 
         String voters = IntStream.of(NODES)
                 .mapToObj(node -> nodes.voters(node) + ":" + PlainCluster.newId())
@@ -250,7 +249,7 @@ class HealthClaimsTest {
                 "listeners=" + nodes.listeners(node, listeners),
                 "advertised.listeners=" + nodes.listeners(node, listeners),
                 "ssl.keystore.location=" + directory.resolve("valid.p12"),
-                "ssl.keystore.password=" + STORE_PASSWORD);
+                "ssl.keystore.password=" + NodeCertificates.STORE_PASSWORD);
     }
 
     private void advertise(int node, Port listener, String address) throws Exception {
@@ -281,37 +280,5 @@ class HealthClaimsTest {
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(change)))
                 .all()
                 .get();
-    }
-
-    /** Creates a valid and an expired certificate of one authority, and returns the file for a client. */
-    private Path createCertificates() throws Exception {
-        Path authority = directory.resolve("authority.p12");
-        keytool(authority, "-genkeypair -alias authority -keyalg EC -dname CN=authority -ext bc:c -startdate -9d");
-        for (String name : List.of("valid", "expired")) {
-            Path store = Files.copy(authority, directory.resolve(name + ".p12"));
-            keytool(
-                    store,
-                    "-genkeypair -alias node -keyalg EC -dname CN=node -ext san=ip:127.0.0.1 -signer authority"
-                            + " -startdate -2d -validity " + (name.equals("valid") ? 9 : 1));
-            keytool(store, "-delete -alias authority");
-        }
-
-        return Files.write(
-                directory.resolve("client settings.properties"),
-                List.of(
-                        "security.protocol=SSL",
-                        "ssl.truststore.location=" + authority,
-                        "ssl.truststore.password=" + STORE_PASSWORD));
-    }
-
-    private static void keytool(Path store, String arguments) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of(arguments.split(" ")));
-        command.addAll(List.of("-keystore", store.toString(), "-storepass", STORE_PASSWORD));
-
-        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = keytool.inputReader().lines().collect(Collectors.joining("\n"));
-        assertEquals(0, keytool.waitFor(), output);
     }
 }

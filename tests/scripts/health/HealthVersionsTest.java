@@ -1,13 +1,16 @@
 package scripts.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.Health;
+import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import support.OddCluster;
 import support.PlantedBrokers;
@@ -20,7 +23,7 @@ class HealthVersionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "PART_LISTENER")
     void reportsHealthyClusterForEveryVersion(PlantedBrokers.Kind kind) throws Exception {
         boolean hasQuorum = kind != PlantedBrokers.Kind.ZOOKEEPER;
         try (PlantedBrokers brokers = new PlantedBrokers(kind, 0)) {
@@ -33,6 +36,30 @@ class HealthVersionsTest {
             assertEquals(Cli.OK, runHealth(brokers, "--restart", "kafka02").code());
             assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "4").code());
             assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "broker").code());
+        }
+    }
+
+    /** A broker that is out of sync, or that leads alone, would otherwise look as if it were starting. */
+    @ParameterizedTest
+    @ValueSource(strings = {"123", "12", "3"})
+    void namesABrokerWithoutTheClientsListener(String isr) throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.PART_LISTENER, 0)) {
+            brokers.isr = isr.chars().mapToObj(Character::getNumericValue).toList();
+
+            String output = runHealth(brokers).exits(Cli.MISSED).out();
+
+            assertTrue(output.contains("Broker 3 is running, but has no address for this client."), output);
+            assertFalse(output.contains("start") || output.contains("election"), output);
+            runHealth(brokers, "--restart=1").exits(Cli.REFUSED);
+        }
+    }
+
+    @Test
+    void aBrokerWithoutTheClientsListenerCanRestartAndCountsAsInSync() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.PART_LISTENER, 0)) {
+            runHealth(brokers, "--restart=3").exits(Cli.OK);
+            TestCluster.run(WatchIsr::run, "--until=in-sync", "-b", brokers.address())
+                    .exits(Cli.OK);
         }
     }
 

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +142,103 @@ class MisconfiguredClusterTest {
         brokers.twinFetchAgesMs.put(3, 0L);
         assertSays(run(Health::run), Cli.MISSED, "Node 3 runs twice", Uuid.ONE_UUID.toString());
         run(Health::run, "--restart=1").exits(Cli.INCOMPLETE);
+    }
+
+    @Test
+    void aRefusedInterBrokerPortIsAProblemUntilAFollowerHasFetchedFromIt() {
+        brokers.interBrokerPorts.put(3, 1);
+        assertSays(run(Health::run), Cli.MISSED, "Broker 3 advertises an inter-broker address", "localhost:1");
+        run(Health::run, "--restart=1").exits(Cli.REFUSED);
+        run(Health::run, "--restart=3").exits(Cli.OK);
+
+        brokers.endOffset = 1;
+        run(Health::run).exits(Cli.OK);
+
+        brokers.endOffset = 0;
+        brokers.interBrokerPorts.put(2, 2);
+        assertSays(run(Health::run), Cli.OK, "The inter-broker address of brokers 2, 3 can't be checked");
+    }
+
+    /** Debian maps a machine's own name to loopback. The JVM reads its hosts file only once, so it needs a process. */
+    @Test
+    void aNameThatLeadsToLoopbackHereProvesNothing(@TempDir Path directory) throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 kafka3\n");
+        brokers.close();
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0);
+        String voters = "1@localhost:%d,2@localhost:%d,3@kafka3:1";
+        brokers.settings.put(
+                "controller.quorum.voters", voters.formatted(brokers.controllerPort(1), brokers.controllerPort(2)));
+
+        var environment = Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
+        TestCluster.Child health = TestCluster.child(environment, Health.class, "-b", brokers.address(), "--restart=2");
+
+        assertEquals(Cli.OK, health.awaitExit(), health.text());
+        assertTrue(health.text().contains("The controller port of voter 3 can't be reached"), health.text());
+    }
+
+    @Test
+    void aLeaderThatDeniesItsPartitionsIsAProblem() {
+        brokers.onlyLeader = OptionalInt.of(1);
+        brokers.offsetsError = Errors.NOT_LEADER_OR_FOLLOWER;
+
+        assertSays(run(Health::run), Cli.MISSED, "Broker 1 doesn't serve", "t-0, t-1, t-2");
+    }
+
+    @Test
+    void aTopicInOneOfSeveralRacksIsNoted() {
+        brokers.replicas = List.of(1, 2);
+        brokers.isr = List.of(1, 2);
+        brokers.racks.putAll(Map.of(1, "east", 2, "east", 3, "east"));
+        assertFalse(run(Health::run).exits(Cli.OK).err().contains("rack"));
+
+        brokers.racks.put(3, "west");
+        assertSays(run(Health::run), Cli.OK, "In t, a partition has all of its replicas in one rack");
+
+        brokers.racks.put(2, "west");
+        assertFalse(run(Health::run).exits(Cli.OK).err().contains("rack"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"follower, *, 3 partitions", "follower, 1:3, 1 partition", "leader, 0:1, 1 partition", "follower, 1:2,"
+    })
+    void aThrottleIsMentionedOnlyIfItSlowsAReplica(String side, String replicas, String count) {
+        brokers.settings.put(side + ".replication.throttled.rate", "1024");
+        brokers.settings.put(side + ".replication.throttled.replicas", replicas);
+        brokers.isr = List.of(1, 2);
+
+        String notes = run(Health::run).exits(Cli.MISSED).err();
+
+        assertEquals(count != null, notes.contains("throttle"), notes);
+        assertEquals(count != null, notes.contains("In " + count + ", a replica is catching up"), notes);
+    }
+
+    @Test
+    void aDeadBrokersReplicasMayHaveToMove() {
+        brokers.voters = List.of(2);
+        brokers.isThirdDown = true;
+        brokers.isr = List.of(1, 2);
+
+        assertSays(run(Health::run), Cli.MISSED, "If broker 3 is gone for good, move its replicas");
+    }
+
+    @Test
+    void aReassignmentThatOnlyRemovesAReplicaIsCounted() throws Exception {
+        brokers.isr = List.of(1, 2);
+        brokers.removing = List.of(2);
+
+        assertSays(run(Health::run), Cli.MISSED, "3 partitions are being reassigned");
+        assertEquals(3, run(WatchIsr::run, "--once", "--json").event("isr").get("reassignments"));
+    }
+
+    @Test
+    void aFencedBrokerIsNotRunningJustBecauseAnotherRespondsAtItsAddress() {
+        brokers.voters = List.of(2);
+        brokers.fenced = Set.of(3);
+        brokers.isr = List.of(1, 2);
+        assertSays(run(WatchIsr::run, "--once"), Cli.OK, "Node 3 is running, but fenced");
+
+        brokers.lastFetchMs.put(3, 0L);
+        assertSays(run(WatchIsr::run, "--once"), Cli.OK, "Node 3 is down");
     }
 
     @Test

@@ -35,7 +35,8 @@ class HealthScreenTest {
 
     private static PartitionReplicas partition(String topic, int number, List<Integer> replicas, List<Integer> isr) {
         int leader = isr.isEmpty() ? PartitionReplicas.NO_LEADER_ID : isr.get(0);
-        return new PartitionReplicas(new TopicPartition(topic, number), leader, isr, replicas, isr, 2, List.of());
+        return new PartitionReplicas(
+                new TopicPartition(topic, number), leader, isr, replicas, isr, 2, List.of(), List.of());
     }
 
     private static ClusterHealth cluster(List<NodeProblem> problems, PartitionReplicas... partitions) {
@@ -45,6 +46,7 @@ class HealthScreenTest {
                 problems,
                 Set.of(),
                 List.of(partitions),
+                Replication.UNOBSERVED,
                 List.of(),
                 List.of(),
                 Optional.empty(),
@@ -83,6 +85,7 @@ class HealthScreenTest {
                 problems,
                 Set.of(),
                 partitions,
+                Replication.UNOBSERVED,
                 List.of(),
                 List.of(),
                 Optional.empty(),
@@ -184,6 +187,7 @@ class HealthScreenTest {
                     List.of(),
                     Set.of(),
                     visible,
+                    Replication.UNOBSERVED,
                     List.of(),
                     unchecked,
                     Optional.empty(),

@@ -34,8 +34,8 @@ class LinkForecastTest {
 
     /** The last voter is the active controller. */
     private static ClusterHealth cluster(List<Integer> voters, Optional<LinkFaults> links) {
-        var partition =
-                new PartitionReplicas(new TopicPartition("t", 0), 3, BROKERS, List.of(3, 1, 2), BROKERS, 2, List.of());
+        var partition = new PartitionReplicas(
+                new TopicPartition("t", 0), 3, BROKERS, List.of(3, 1, 2), BROKERS, 2, List.of(), List.of());
         var quorum = new QuorumHealth(voters.get(2), voters, voters, List.of(), "");
         return new ClusterHealth(
                 quorum,
@@ -43,6 +43,7 @@ class LinkForecastTest {
                 List.of(),
                 Set.of(),
                 List.of(partition),
+                Replication.UNOBSERVED,
                 List.of(),
                 List.of(),
                 links,

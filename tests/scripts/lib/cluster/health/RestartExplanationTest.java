@@ -34,6 +34,7 @@ class RestartExplanationTest {
                 problems,
                 Set.of(),
                 partitions,
+                Replication.UNOBSERVED,
                 List.of(),
                 unchecked,
                 Optional.of(links),
@@ -49,7 +50,8 @@ class RestartExplanationTest {
     private void addPartitionsThatNeedEveryNode(String... topics) {
         for (String topic : topics) {
             var partition = new TopicPartition(topic, partitions.size());
-            partitions.add(new PartitionReplicas(partition, 1, NODES, NODES, NODES, NODES.size(), List.of()));
+            partitions.add(
+                    new PartitionReplicas(partition, 1, NODES, NODES, NODES, NODES.size(), List.of(), List.of()));
         }
     }
 

@@ -115,8 +115,8 @@ final class SimulatedCluster {
                 .filter(broker ->
                         view != View.WITHOUT_FENCED_BROKERS || !broker.node().isFenced())
                 .toList();
-        var nodes =
-                new NodeDiagnosis(new NodeDiagnosis.Evidence(quorum, progress, statuses, Map.of(), partitions, true));
+        var nodes = new NodeDiagnosis(
+                new NodeDiagnosis.Evidence(quorum, progress, statuses, Map.of(), partitions, Set.of(), true));
 
         List<Unchecked> unchecked = new ArrayList<>(nodes.unchecked());
         if (view == View.QUORUM_HIDDEN) {
@@ -128,6 +128,7 @@ final class SimulatedCluster {
                 nodes.problems(),
                 nodes.uncertainBrokers(),
                 partitions,
+                Replication.UNOBSERVED,
                 List.of(),
                 unchecked,
                 Optional.empty(),
@@ -203,7 +204,8 @@ final class SimulatedCluster {
                 .toList();
         int leader = isr.isEmpty() ? PartitionReplicas.NO_LEADER_ID : isr.get(0);
         int minIsr = Math.min(replicas.size(), 1 + random.nextInt(2));
-        return new PartitionReplicas(new TopicPartition("t", number), leader, isr, replicas, isr, minIsr, List.of());
+        return new PartitionReplicas(
+                new TopicPartition("t", number), leader, isr, replicas, isr, minIsr, List.of(), List.of());
     }
 
     private QuorumSample sampleAt(long nowMs) {

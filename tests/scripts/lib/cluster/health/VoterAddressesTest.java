@@ -92,6 +92,7 @@ class VoterAddressesTest {
                 addresses.problems(),
                 Set.of(),
                 List.of(),
+                Replication.UNOBSERVED,
                 List.of(),
                 List.of(),
                 Optional.empty(),

@@ -104,6 +104,25 @@ class LeaderListingTest {
         assertTrue(run.err().contains("may be frozen"), run.err());
     }
 
+    @ParameterizedTest
+    @CsvSource({"99, current", "98, maybe-frozen"})
+    void anIdleMetadataLogIsCurrentIfTheBrokerHasAllOfIt(long offset, String expected) throws Exception {
+        brokers.isMetadataAdvancing = false;
+        brokers.firstMetadataOffset = offset;
+        brokers.quorumHighWatermark = 100;
+
+        assertEquals(List.of(expected), freshness());
+    }
+
+    @Test
+    void aSilentQuorumIsNotCalledHidden() {
+        brokers.ignoredQuorumRequests.set(Integer.MAX_VALUE);
+
+        TestCluster.Run run = list().exits(0);
+
+        assertTrue(run.err().contains("The active controller didn't respond in time"), run.err());
+    }
+
     @Test
     void doesNotTrustABrokerThatIsCatchingUp() throws Exception {
         brokers.fenced = Set.of(1, 2, 3);

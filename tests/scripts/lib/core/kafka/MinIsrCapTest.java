@@ -22,7 +22,8 @@ class MinIsrCapTest {
 
     private static PartitionReplicas twoReplicas(String topic, int leader) {
         List<Integer> replicas = List.of(0, 1);
-        return new PartitionReplicas(new TopicPartition(topic, 0), leader, replicas, replicas, replicas, 0, List.of());
+        return new PartitionReplicas(
+                new TopicPartition(topic, 0), leader, replicas, replicas, replicas, 0, List.of(), List.of());
     }
 
     private MinIsrCap capFor(PartitionReplicas... partitions) throws InterruptedException {

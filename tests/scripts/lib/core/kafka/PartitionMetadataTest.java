@@ -43,7 +43,8 @@ class PartitionMetadataTest {
     @Test
     void aFullIsrIncludesTheReplicasThatAreBeingAdded() {
         assertTrue(ledByFirst(nodes(0, 1, 2)).hasFullIsr());
-        assertFalse(ledByFirst(nodes(0, 1)).withAdding(List.of(2)).hasFullIsr());
+        assertFalse(
+                ledByFirst(nodes(0, 1)).withReassignment(List.of(2), List.of()).hasFullIsr());
     }
 
     /** Before Kafka 4.0, the last replica stays in the ISR after it has been fenced. */

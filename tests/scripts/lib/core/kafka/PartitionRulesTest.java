@@ -57,7 +57,7 @@ class PartitionRulesTest {
             replicas.addAll(nodes(brokersWith(Copy.LAGGING, Copy.FENCED, Copy.NEW_AND_FILLING)));
             return PartitionReplicas.of(
                             "t", new TopicPartitionInfo(0, isr.isEmpty() ? null : isr.get(0), replicas, isr))
-                    .withAdding(brokersWith(Copy.NEW_AND_FILLING, Copy.NEW_AND_IN_SYNC))
+                    .withReassignment(brokersWith(Copy.NEW_AND_FILLING, Copy.NEW_AND_IN_SYNC), List.of())
                     .withMinIsr(configuredMinIsr, cap);
         }
 

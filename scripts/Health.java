@@ -28,7 +28,7 @@ import scripts.lib.options.cluster.NodesFolder;
 
 /**
  * Shows a cluster's problems and unwritable partitions on one screen, and predicts whether a node can restart safely.
- * The command only reads metadata and never changes the cluster.
+ * The command only reads metadata and offsets, and never changes the cluster.
  *
  * <pre>health
  * health --restart 2 && ssh broker2 sudo systemctl restart kafka</pre>

@@ -15,6 +15,7 @@ public final class HealthAdvice {
     private static final Pattern COMMAND = Pattern.compile("kafka-[a-z-]+\\.sh [^`]*");
     private static final Map<String, String> TOOLS = Map.of(
             "kafka-cluster.sh", "ClusterTool",
+            "kafka-configs.sh", "ConfigCommand",
             "kafka-leader-election.sh", "LeaderElectionCommand",
             "kafka-metadata-quorum.sh", "MetadataQuorumCommand");
 

@@ -50,7 +50,7 @@ enum ClusterFault {
 
     boolean fits(Topology topology) {
         return switch (this) {
-            case CLOSED_VOTER_ADDRESS -> topology == Topology.DYNAMIC_QUORUM;
+            case CLOSED_VOTER_ADDRESS -> topology != Topology.DEDICATED_CONTROLLER;
             // The second process needs the fourth set of ports.
             case DUPLICATE_ID -> topology.nodes().size() == 3;
             default -> true;

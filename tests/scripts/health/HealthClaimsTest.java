@@ -29,6 +29,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.PerfTest;
+import scripts.lib.core.cli.Cli;
 import support.HealthAdvice;
 import support.NodeCertificates;
 import support.PlainCluster;
@@ -139,6 +141,52 @@ class HealthClaimsTest {
         // The other nodes are needed, because the clients can't turn to node 3.
         assertTrue(List.of(3).containsAll(trial.killEachApprovedNode()));
         advertise(3, Port.CLIENT, nodes.address(3, Port.CLIENT));
+    }
+
+    @Test
+    void aWrongInterBrokerAddressIsCorrected() throws Exception {
+        String wrong =
+                nodes.listeners(3, LISTENERS).replace(nodes.address(3, Port.INTERNAL), nodes.address(3, Port.UNUSED));
+        nodes.restartWith(3, "advertised.listeners=" + wrong);
+        assertTrue(HealthAdvice.awaitFault(cluster, "unreachable-leader", 3).contains("advertised.listeners"));
+
+        cluster.awaitSettled();
+        cluster.askForRestart(3).exits(Cli.OK);
+        advertise(3, Port.INTERNAL, nodes.address(3, Port.INTERNAL));
+    }
+
+    @Test
+    void aMissingListenerIsAdded() throws Exception {
+        String without = nodes.listeners(3, Port.CLIENT, Port.INTERNAL, Port.CONTROLLER);
+        nodes.restartWith(3, "listeners=" + without, "advertised.listeners=" + without);
+        assertTrue(HealthAdvice.awaitFault(overTls, "missing-listener", 3).contains("advertised.listeners"));
+        cluster.requireNoProblem();
+
+        configure(3, LISTENERS);
+        nodes.restartWith(3);
+        overTls.requireNoProblem();
+    }
+
+    @Test
+    void aLeftoverThrottleIsRemoved() throws Exception {
+        set(new ConfigResource(ConfigResource.Type.BROKER, "3"), "follower.replication.throttled.rate=1");
+        setOnOrders("follower.replication.throttled.replicas=*");
+        nodes.stop(3);
+        TestCluster.run(
+                        PerfTest::run,
+                        "--topic=orders",
+                        "--num-records=20000",
+                        "--record-size=1000",
+                        "--throughput=-1",
+                        "-b",
+                        cluster.bootstrap())
+                .exits(Cli.OK);
+        nodes.start(3);
+        nodes.awaitBrokers(3);
+
+        TestCluster.await(
+                "the note", () -> !HealthAdvice.notesAbout(cluster, "throttle").isEmpty());
+        HealthAdvice.runCommands(HealthAdvice.notesAbout(cluster, "throttle").get(0));
     }
 
     @Test
@@ -275,10 +323,12 @@ class HealthClaimsTest {
     }
 
     private void setOnOrders(String setting) throws Exception {
+        set(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), setting);
+    }
+
+    private void set(ConfigResource resource, String setting) throws Exception {
         String[] nameAndValue = setting.split("=");
         var change = new AlterConfigOp(new ConfigEntry(nameAndValue[0], nameAndValue[1]), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "orders"), List.of(change)))
-                .all()
-                .get();
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
     }
 }

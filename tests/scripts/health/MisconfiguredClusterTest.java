@@ -113,6 +113,15 @@ class MisconfiguredClusterTest {
     }
 
     @Test
+    void aVotersNewAddressCountsBeforeTheQuorumHasLearnedIt() {
+        brokers.newControllerPorts.put(3, brokers.controllerPort(3));
+        run(Health::run).exits(Cli.OK);
+
+        brokers.newControllerPorts.put(3, 1);
+        assertSays(run(Health::run, "--restart=2"), Cli.REFUSED, "Voter 3 advertises", "localhost:1");
+    }
+
+    @Test
     void anOlderBrokerHasTheVotersAddressesInItsSettings() throws Exception {
         brokers.close();
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0);

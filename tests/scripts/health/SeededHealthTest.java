@@ -2,6 +2,7 @@ package scripts.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -55,17 +57,21 @@ class SeededHealthTest {
         IDLE_SLOW_FOLLOWER,
         UNPROVABLE_ADDRESS;
 
-        boolean explains(ClusterPlan plan, List<String> failures, TestCluster.Run answer) {
+        /** @param faults the faults of the brokers that hold the partition in which a write has failed */
+        boolean explains(String failure, Set<ClusterFault> faults, ClusterPlan plan, TestCluster.Run answer) {
+            boolean doTwoRefuse = plan.faults().stream()
+                            .filter(each -> each.fault() == ClusterFault.CLOSED_INTER_BROKER_ADDRESS)
+                            .count()
+                    > 1;
             return switch (this) {
-                case MESSAGE_SIZE -> failures.stream().allMatch(failure -> failure.contains("RecordTooLarge"));
-                case IDLE_SLOW_FOLLOWER -> plan.has(ClusterFault.SLOW_FOLLOWER) && plan.recordsPerSecond() == 0;
+                case MESSAGE_SIZE -> failure.contains("RecordTooLarge");
+                case IDLE_SLOW_FOLLOWER -> faults.contains(ClusterFault.SLOW_FOLLOWER) && plan.recordsPerSecond() == 0;
                 // The address leads to another broker, or two refuse, as they would behind a firewall.
                 case UNPROVABLE_ADDRESS ->
                     answer.out().contains("assumes that the brokers can reach each other")
-                            && plan.faults().stream()
-                                            .filter(each -> each.fault().name().endsWith("INTER_BROKER_ADDRESS"))
-                                            .count()
-                                    > (plan.has(ClusterFault.SHARED_INTER_BROKER_ADDRESS) ? 0 : 1);
+                            && failure.contains("NotEnoughReplicas")
+                            && (faults.contains(ClusterFault.SHARED_INTER_BROKER_ADDRESS)
+                                    || (faults.contains(ClusterFault.CLOSED_INTER_BROKER_ADDRESS) && doTwoRefuse));
             };
         }
     }
@@ -125,7 +131,7 @@ class SeededHealthTest {
         if (answer.code() == Cli.OK) {
             try (WriteProbe probe = new WriteProbe(users.clientProperties())) {
                 var failures = probe.writeOnce(cluster.replicas.keySet()).entrySet().stream()
-                        .map(String::valueOf);
+                        .map(failure -> failure.getKey() + ": " + failure.getValue());
                 requireNone(failures.toList(), answer);
             }
         }
@@ -182,13 +188,19 @@ class SeededHealthTest {
     }
 
     private void requireNone(List<String> failures, TestCluster.Run answer) {
-        Optional<Limit> limit = Stream.of(Limit.values())
-                .filter(each -> !failures.isEmpty() && each.explains(plan, failures, answer))
-                .findFirst();
-        if (limit.isPresent()) {
-            log.add("a known limit: " + limit.get());
-        } else {
-            assertEquals(List.of(), failures, "health said yes to " + plan + "\n" + answer);
+        for (String failure : failures) {
+            Set<ClusterFault> faults = cluster.replicas.entrySet().stream()
+                    .filter(partition -> failure.startsWith(partition.getKey() + ":"))
+                    .flatMap(partition -> plan.faults().stream()
+                            .filter(each -> partition.getValue().contains(each.node())))
+                    .map(ClusterPlan.Injection::fault)
+                    .collect(Collectors.toSet());
+            Optional<Limit> limit = Stream.of(Limit.values())
+                    .filter(each -> each.explains(failure, faults, plan, answer))
+                    .findFirst();
+
+            log.add(limit.map(known -> "the limit " + known).orElse("a false yes"));
+            assertTrue(limit.isPresent(), "health said yes to " + plan + ", but " + failures + "\n" + answer);
         }
     }
 }

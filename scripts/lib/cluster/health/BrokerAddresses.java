@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.connection.Endpoint;
-import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.kafka.PortState;
 
 /**
@@ -41,11 +40,14 @@ record BrokerAddresses(List<Integer> running, Map<Node, PortState> ports, Set<In
 
     /** A refusal counts only if the other brokers show that this listener is within this machine's reach. */
     private boolean isOnlyRefusal(Node address) {
+        if (ports.get(address) != PortState.CLOSED || !ports.containsValue(PortState.OPEN)) {
+            return false;
+        }
+
         List<Node> others = ports.keySet().stream()
                 .filter(other -> other.id() != address.id() && !mayLeadElsewhere(other))
                 .toList();
-        return ports.get(address) == PortState.CLOSED
-                && !mayLeadElsewhere(address)
+        return !mayLeadElsewhere(address)
                 && ports.size() == running.size()
                 && !others.isEmpty()
                 && others.stream().allMatch(other -> ports.get(other) == PortState.OPEN);
@@ -60,9 +62,14 @@ record BrokerAddresses(List<Integer> running, Map<Node, PortState> ports, Set<In
 
     private boolean mayLeadElsewhere(Node address) {
         boolean isShared = ports.keySet().stream()
-                .anyMatch(other -> other.id() != address.id()
-                        && LabCluster.leadsTo(Endpoint.address(other), Endpoint.address(address)));
+                .filter(other -> other.id() != address.id() && other.port() == address.port())
+                .anyMatch(other ->
+                        other.host().equalsIgnoreCase(address.host()) || (isLocalhost(other) && isLocalhost(address)));
         return isShared || LoopbackNames.explainsRefusal(address, ports);
+    }
+
+    private static boolean isLocalhost(Node address) {
+        return Set.of("localhost", "127.0.0.1", "::1").contains(address.host());
     }
 
     /** This machine reaches its own broker on loopback, but brokers on other machines don't. */

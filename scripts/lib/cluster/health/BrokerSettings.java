@@ -1,25 +1,32 @@
 package scripts.lib.cluster.health;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
-/** The few settings that a broker is asked for. There are none if the principal isn't allowed to read them. */
-record BrokerSettings(Map<String, String> values) {
-    static final BrokerSettings UNKNOWN = new BrokerSettings(Map.of());
+/**
+ * The few settings that a broker is asked for. There are none if the principal isn't allowed to read them.
+ *
+ * @param clusterWide the settings whose values are dynamic defaults for all brokers
+ */
+record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
+    static final BrokerSettings UNKNOWN = new BrokerSettings(Map.of(), Set.of());
 
     static final String FOLLOWER_THROTTLE = "follower.replication.throttled.rate";
     static final String LEADER_THROTTLE = "leader.replication.throttled.rate";
 
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED_LISTENERS = "advertised.listeners";
+    private static final String CONTROLLER_LISTENERS = "controller.listener.names";
     private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
 
@@ -27,6 +34,7 @@ record BrokerSettings(Map<String, String> values) {
             "broker.id",
             LISTENERS,
             ADVERTISED_LISTENERS,
+            CONTROLLER_LISTENERS,
             INTER_BROKER_LISTENER,
             INTER_BROKER_PROTOCOL,
             FOLLOWER_THROTTLE,
@@ -38,15 +46,19 @@ record BrokerSettings(Map<String, String> values) {
     /** Some versions hide the value of a throttle, so a dynamic setting without a value is kept as an empty one. */
     static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
         Map<String, String> values = new HashMap<>();
+        Set<String> clusterWide = new HashSet<>();
         for (var result : results) {
             for (var setting : result.configs()) {
                 boolean isDefault = setting.configSource() == DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG.id();
                 if (setting.value() != null || !isDefault) {
                     values.put(setting.name(), Objects.toString(setting.value(), ""));
                 }
+                if (setting.configSource() == DescribeConfigsResponse.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id()) {
+                    clusterWide.add(setting.name());
+                }
             }
         }
-        return new BrokerSettings(values);
+        return new BrokerSettings(values, clusterWide);
     }
 
     boolean hasThrottle(String name) {
@@ -60,18 +72,28 @@ record BrokerSettings(Map<String, String> values) {
      */
     Optional<Node> interBrokerAddress(Node broker) {
         String name = firstOf(INTER_BROKER_LISTENER, INTER_BROKER_PROTOCOL);
-        for (String entry : firstOf(ADVERTISED_LISTENERS, LISTENERS).split(",", -1)) {
-            Matcher listener = LISTENER.matcher(entry.strip());
-            if (listener.matches() && listener.group("name").equalsIgnoreCase(name)) {
-                // Without a host, a broker advertises its machine's name, which only the client's own listener shows.
-                int port = Integer.parseInt(listener.group("port"));
-                return listener.group("host").isEmpty()
-                        ? Optional.of(broker).filter(own -> own.port() == port)
-                        : Optional.of(new Node(broker.id(), listener.group("host"), port))
-                                .filter(any -> port > 0);
-            }
-        }
-        return Optional.empty();
+        Optional<Node> address = find(broker.id(), firstOf(ADVERTISED_LISTENERS, LISTENERS), name);
+
+        // Without a host, a broker advertises its machine's name, which only the client's own listener shows.
+        return address.flatMap(found ->
+                found.host().isEmpty() ? Optional.of(broker).filter(own -> own.port() == found.port()) : address);
+    }
+
+    /** Returns the address that a combined node would announce as the active controller, if it has set one. */
+    Optional<Node> advertisedControllerAddress(int node) {
+        String name =
+                values.getOrDefault(CONTROLLER_LISTENERS, "").split(",", -1)[0].strip();
+        return find(node, values.getOrDefault(ADVERTISED_LISTENERS, ""), name)
+                .filter(found -> !found.host().isEmpty());
+    }
+
+    private static Optional<Node> find(int node, String listeners, String name) {
+        return Stream.of(listeners.split(","))
+                .map(entry -> LISTENER.matcher(entry.strip()))
+                .filter(listener -> listener.matches() && listener.group("name").equalsIgnoreCase(name))
+                .map(listener -> new Node(node, listener.group("host"), Integer.parseInt(listener.group("port"))))
+                .filter(address -> address.port() > 0)
+                .findFirst();
     }
 
     private String firstOf(String preferred, String fallback) {

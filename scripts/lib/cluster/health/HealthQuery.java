@@ -93,6 +93,7 @@ public final class HealthQuery {
         List<BrokerStatus> firstProbes = brokerQuery.run();
         BrokerAddressQuery addressQuery = new BrokerAddressQuery(brokerQuery, firstProbes);
         QuorumHealth quorum = quorumQuery.run();
+        quorumQuery.addAdvertisedEndpoints(quorum, brokerQuery::settingsOf);
         unchecked.addAll(quorumQuery.unchecked());
         if (!separate.get().isEmpty()) {
             return ClusterHealth.ofSeparateClusters(separate.get());
@@ -116,16 +117,19 @@ public final class HealthQuery {
         logDirs.await();
         PartitionQuery partitions = new PartitionQuery(admin);
         partitions.run();
-        ReplicaSurvey survey = quorum.isLost()
-                ? ReplicaSurvey.NONE
-                : ReplicaSurvey.take(
-                        connection, executor, running, partitions, addressQuery, demandFor(view, partitions));
+        ReplicaSurvey survey = ReplicaSurvey.NONE;
+        if (!quorum.isLost()) {
+            // This follows the ISRs at once, because a move that ends in between looks like a missing replica.
+            partitions.addReassignments(connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+            survey = ReplicaSurvey.take(
+                    connection, executor, running, partitions, addressQuery, demandFor(view, partitions));
+        }
         partitions.reportForeign(view.isApacheKafka(), listed);
         unchecked.addAll(logDirs.unchecked());
         findHiddenTopics(logDirs, partitions).ifPresent(unchecked::add);
 
         boolean areAllTopicsKnown =
-                unchecked.isEmpty() && partitions.unchecked().isEmpty();
+                unchecked.isEmpty() && partitions.unchecked().stream().noneMatch(Unchecked::mattersForRestart);
         Map<Node, PortState> controllerPorts = quorumQuery.controllerPorts(quorum.liveVoters());
         controllerPorts.replaceAll((endpoint, port) -> leadsToBroker(endpoint, brokers) ? PortState.CLOSED : port);
         NodeDiagnosis nodes = new NodeDiagnosis(new Evidence(
@@ -138,7 +142,7 @@ public final class HealthQuery {
                 areAllTopicsKnown));
         unchecked.addAll(nodes.unchecked());
 
-        addPartitionDetails(partitions, quorum, nodes, serving, survey);
+        addMinIsrs(partitions, nodes, serving, survey);
         InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes, serving);
         brokerQuery.findUnprovenAddresses(brokers).ifPresent(unchecked::add);
         Set<String> unclean = partitions.findUncleanTopics(connection.requestTimeoutMs());
@@ -155,6 +159,8 @@ public final class HealthQuery {
                 partitions.partitions(), survey.evidence(), diagnosedBrokers(nodes, problems, listed));
         problems.addAll(findings.problems());
         unchecked.addAll(findings.unchecked());
+        Set<Integer> uncertain = new TreeSet<>(nodes.uncertainBrokers());
+        uncertain.addAll(findings.uncertainBrokers());
 
         KafkaTools tools = connection.tools();
         problems.replaceAll(tools::addCommand);
@@ -170,7 +176,7 @@ public final class HealthQuery {
                 quorum,
                 nodes.brokers(),
                 problems,
-                nodes.uncertainBrokers(),
+                uncertain,
                 partitions.partitions(),
                 Replication.of(partitions.partitions(), survey.evidence()),
                 internal.blocked(),
@@ -227,17 +233,9 @@ public final class HealthQuery {
                 Unchecked.of(hidden.size() + " of " + total + " topics", "the principal needs DESCRIBE on them"));
     }
 
-    private void addPartitionDetails(
-            PartitionQuery partitions,
-            QuorumHealth quorum,
-            NodeDiagnosis nodes,
-            List<Integer> serving,
-            ReplicaSurvey survey)
+    private void addMinIsrs(PartitionQuery partitions, NodeDiagnosis nodes, List<Integer> serving, ReplicaSurvey survey)
             throws InterruptedException {
         int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE);
-        if (!quorum.isLost()) {
-            partitions.addReassignments(timeoutMs);
-        }
 
         // If the brokers cap min ISR, a fully replicated partition meets it, and its value matters only after a loss.
         MinIsrCap cap = serving.isEmpty() ? MinIsrCap.UNKNOWN : MinIsrCap.query(admin, serving.get(0), timeoutMs);

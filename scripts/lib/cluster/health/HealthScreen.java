@@ -67,8 +67,8 @@ public final class HealthScreen {
         List<String> lines = new ArrayList<>();
         int unservedCount = (int) health.unservedCount();
         if (unservedCount > 0) {
-            lines.add("No leader answered this client for " + HealthText.count(unservedCount, "partition")
-                    + " with a full ISR.");
+            lines.add("This client can't use " + HealthText.count(unservedCount, "partition")
+                    + ", although no replica is missing.");
         }
 
         int healthyCount = health.partitions().size() - partitionProblems.size() - unservedCount;

@@ -15,9 +15,9 @@ record KafkaTools(String addresses, Optional<Path> clientFile) {
                 + " --election-type preferred --all-topic-partitions";
     }
 
-    String deleteSetting(int broker, String name) {
-        return "kafka-configs.sh " + connection("--command-config") + " --alter --broker " + broker
-                + " --delete-config " + name;
+    String deleteSetting(int broker, BrokerSettings settings, String name) {
+        String entity = settings.clusterWide().contains(name) ? "--broker-defaults" : "--broker " + broker;
+        return "kafka-configs.sh " + connection("--command-config") + " --alter " + entity + " --delete-config " + name;
     }
 
     /** Completes the advice for the problems that a tool fixes. A command that ends the text is never wrapped. */

@@ -30,12 +30,8 @@ record PartitionEvidence(Optional<Answer> leaderAnswer, Map<Integer, Pace> paces
         FAILED,
         /** The replica is in a later leader epoch, so the metadata must be read again. */
         NEW_EPOCH,
-        /** The server refused the request, or a proxy passed it to the leader. That says nothing about the replica. */
-        UNOBSERVABLE;
-
-        boolean rulesOutReplica() {
-            return this != KEEPS_UP && this != UNOBSERVABLE;
-        }
+        /** The server rejected the request, or a proxy passed it to the leader. That says nothing about the replica. */
+        UNOBSERVABLE
     }
 
     /** Returns the brokers that have this pace in any of the partitions. */

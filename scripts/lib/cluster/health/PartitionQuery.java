@@ -3,6 +3,7 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +30,9 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
     private final List<PartitionReplicas> partitions = new ArrayList<>();
     private final List<Unchecked> unchecked = new ArrayList<>();
     private boolean isListed;
+
+    /** This is set once the reassignments are wanted, and until a request for them fails. */
+    private OptionalInt reassignmentsTimeoutMs = OptionalInt.empty();
 
     PartitionQuery(Admin admin) {
         this.admin = admin;
@@ -57,7 +61,7 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
         addUnchecked("the partitions", failuresByReason);
     }
 
-    /** If a request fails, the topic keeps its partitions. Call this before adding any details. */
+    /** If a request fails, the topic keeps its partitions. Call this before adding the min ISRs. */
     @Override
     public void refresh(Set<String> stale) throws InterruptedException {
         Map<String, List<PartitionReplicas>> byTopic = partitions.stream()
@@ -74,6 +78,9 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
 
         partitions.clear();
         byTopic.values().forEach(partitions::addAll);
+        if (reassignmentsTimeoutMs.isPresent()) {
+            addReassignments(reassignmentsTimeoutMs.getAsInt());
+        }
     }
 
     private static List<PartitionReplicas> partitionsOf(TopicDescription topic) {
@@ -131,6 +138,7 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
 
     /** Marks the replicas that a reassignment is adding or removing. This needs an active controller. */
     void addReassignments(int timeoutMs) throws InterruptedException {
+        reassignmentsTimeoutMs = OptionalInt.of(timeoutMs);
         if (partitions.stream().allMatch(PartitionReplicas::hasFullIsr)) {
             return;
         }
@@ -138,7 +146,9 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
         try {
             partitions.replaceAll(Reassignments.query(admin, timeoutMs)::applyTo);
         } catch (ExecutionException e) {
-            // The forecast of a restart counts only in-sync replicas, so a reassignment doesn't change it.
+            reassignmentsTimeoutMs = OptionalInt.empty();
+
+            // A new replica then looks like one that is behind, which can only make the forecast of a restart stricter.
             unchecked.add(new Unchecked("the reassignments", Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE), false));
         }
     }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.cli.Cli;
@@ -92,6 +94,19 @@ final class QuorumQuery {
 
     List<NodeProblem> findDuplicateIds() {
         return observation.map(QuorumObservation::findDuplicateIds).orElse(List.of());
+    }
+
+    /**
+     * The quorum learns a restarted voter's new address only after several seconds, but an election uses it at once.
+     */
+    void addAdvertisedEndpoints(QuorumHealth quorum, IntFunction<BrokerSettings> settings) {
+        List<Node> known = endpoints;
+        Stream<Node> further = quorum.liveVoters().stream()
+                .filter(voter -> voter != quorum.controller())
+                .flatMap(voter -> settings.apply(voter).advertisedControllerAddress(voter).stream())
+                .filter(address -> !known.contains(address));
+        endpoints = Stream.concat(further, known.stream()).toList();
+        firstKnocks.start(endpoints);
     }
 
     /**

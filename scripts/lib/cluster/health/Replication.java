@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.cluster.health.PartitionEvidence.Pace;
+import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.PartitionReplicas;
 
 /**
@@ -18,12 +20,17 @@ import scripts.lib.core.kafka.PartitionReplicas;
 record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
     static final Replication UNOBSERVED = new Replication(Set.of(), Set.of());
 
-    /** A broker that is behind in one partition must show in each of the others that it keeps up there. */
+    /** A broker that is behind anywhere counts in an idle partition only if it follows that leader in a busy one. */
     static Replication of(List<PartitionReplicas> partitions, Map<TopicPartition, PartitionEvidence> evidence) {
         Set<Integer> behindSomewhere = new TreeSet<>();
+        Set<ImpactModel.Link> working = new HashSet<>();
         for (PartitionReplicas partition : partitions) {
             PartitionEvidence seen = evidence.getOrDefault(partition.partition(), PartitionEvidence.NONE);
             behindSomewhere.addAll(seen.brokersWhosePace(Pace.BEHIND::equals));
+            if (seen.hasGrown()) {
+                seen.brokersWhosePace(Pace.KEEPS_UP::equals)
+                        .forEach(broker -> working.add(new ImpactModel.Link(broker, partition.leader())));
+            }
             if (seen.isServed()) {
                 behindSomewhere.addAll(partition.missing(Set.of()));
             }
@@ -32,22 +39,26 @@ record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
         Replication found = new Replication(new HashSet<>(), new HashSet<>());
         for (PartitionReplicas partition : partitions) {
             if (evidence.containsKey(partition.partition())) {
-                found.add(partition, evidence.get(partition.partition()), behindSomewhere);
+                found.add(
+                        partition,
+                        evidence.get(partition.partition()),
+                        broker -> behindSomewhere.contains(broker)
+                                && !working.contains(new ImpactModel.Link(broker, partition.leader())));
             }
         }
         return found;
     }
 
-    private void add(PartitionReplicas partition, PartitionEvidence seen, Set<Integer> behindSomewhere) {
+    private void add(PartitionReplicas partition, PartitionEvidence seen, IntPredicate isSuspect) {
         TopicPartition name = partition.partition();
         if (!seen.isServed()) {
             unserved.add(name);
         }
-        seen.brokersWhosePace(Pace::rulesOutReplica).forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
+        seen.brokersWhosePace(Pace.BEHIND::equals).forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
 
         if (seen.isIdle()) {
             partition.isr().stream()
-                    .filter(broker -> broker != partition.leader() && behindSomewhere.contains(broker))
+                    .filter(broker -> broker != partition.leader() && isSuspect.test(broker))
                     .forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
         }
     }

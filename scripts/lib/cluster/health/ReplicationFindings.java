@@ -70,6 +70,13 @@ record ReplicationFindings(
         return unchecked;
     }
 
+    /** Returns the brokers whose replicas showed neither that they keep up nor that they are behind. */
+    Set<Integer> uncertainBrokers() {
+        Set<Integer> brokers = PartitionEvidence.brokersWhosePace(partitions, evidence, Pace.FAILED);
+        brokers.addAll(PartitionEvidence.brokersWhosePace(partitions, evidence, Pace.NEW_EPOCH));
+        return brokers;
+    }
+
     private boolean dependsOnSlowFollower(PartitionReplicas partition) {
         int slow = evidenceFor(partition).brokersWhosePace(Pace.BEHIND::equals).size();
         return slow > 0 && partition.isr().size() - slow < partition.minIsr();
@@ -97,7 +104,7 @@ record ReplicationFindings(
                 .map(error -> error == Errors.NETWORK_EXCEPTION
                         ? leader + " stopped responding"
                         : leader + " returned " + error.name())
-                .orElse("they had no address when the check began");
+                .orElse("their leaders weren't reachable when the check began");
     }
 
     private PartitionEvidence evidenceFor(PartitionReplicas partition) {

@@ -33,8 +33,8 @@ record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey
 
         long count = partitions.stream().filter(survey::hasSlowFollower).count();
         return Optional.of("In " + HealthText.count(count, "partition") + ", " + HealthText.nodes("broker", slow)
-                + " needed more than " + ReplicationProbe.CATCH_UP_LIMIT.toSeconds()
-                + " s to fetch new records. Writes with acks=all wait for every in-sync replica, so check the load, the"
+                + " didn't reach the leader's end offset within " + ReplicationProbe.CATCH_UP_LIMIT.toSeconds()
+                + " s. Writes with acks=all wait for every in-sync replica, so check the load, the"
                 + " link to the leader, and the replica.fetch settings.");
     }
 
@@ -45,7 +45,7 @@ record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey
 
         Set<Integer> brokers = PartitionEvidence.brokersWhosePace(own, survey.evidence(), Pace.UNOBSERVABLE);
         String note = "The request for the followers' offsets on " + HealthText.nodes("broker", brokers)
-                + " was refused, or a proxy passed it to the leader. The result assumes that the followers keep up.";
+                + " was rejected, or a proxy passed it to the leader. The result assumes that the followers keep up.";
         return brokers.isEmpty() ? Optional.empty() : Optional.of(note);
     }
 

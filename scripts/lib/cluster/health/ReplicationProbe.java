@@ -50,6 +50,10 @@ final class ReplicationProbe {
     private final Map<TopicPartition, Answer> leaderAnswers = new HashMap<>();
     private final Map<BrokerReplica, Pace> paces = new HashMap<>();
     private final Set<Integer> misrouted = new TreeSet<>();
+
+    /** These brokers have given a follower's offset, so an error of theirs isn't a rejection of the request. */
+    private final Set<Integer> cooperative = new TreeSet<>();
+
     private final Map<TopicPartition, Long> sampledEnds = new HashMap<>();
     private final Set<TopicPartition> grown = new HashSet<>();
 
@@ -122,6 +126,12 @@ final class ReplicationProbe {
                 .toList());
         long deadlineMs = source.nowMs() + CATCH_UP_LIMIT.toMillis();
         recordSample(answers);
+        for (PartitionReplicas partition : partitions) {
+            reachableIsr(partition).stream()
+                    .filter(replica -> replica.broker() != partition.leader() && answers.containsKey(replica))
+                    .filter(replica -> answers.get(replica).hasOffset())
+                    .forEach(replica -> cooperative.add(replica.broker()));
+        }
 
         List<BrokerReplica> waiting = settle(answers);
         boolean isLastChance = false;
@@ -163,7 +173,7 @@ final class ReplicationProbe {
     private List<BrokerReplica> settle(Map<BrokerReplica, Answer> answers) {
         List<BrokerReplica> waiting = new ArrayList<>();
         answers.forEach((replica, answer) -> {
-            Pace pace = paceOf(answer, sampledEnds.getOrDefault(replica.partition(), 0L));
+            Pace pace = paceOf(replica, answer);
             if (pace == Pace.BEHIND) {
                 waiting.add(replica);
             } else {
@@ -173,9 +183,9 @@ final class ReplicationProbe {
         return waiting;
     }
 
-    private static Pace paceOf(Answer answer, long sampledEnd) {
+    private Pace paceOf(BrokerReplica replica, Answer answer) {
         if (answer.hasOffset()) {
-            return answer.offset() >= sampledEnd ? Pace.KEEPS_UP : Pace.BEHIND;
+            return answer.offset() >= sampledEnds.getOrDefault(replica.partition(), 0L) ? Pace.KEEPS_UP : Pace.BEHIND;
         }
 
         return switch (answer.error()) {
@@ -183,6 +193,9 @@ final class ReplicationProbe {
             case UNKNOWN_LEADER_EPOCH -> Pace.BEHIND;
             case FENCED_LEADER_EPOCH -> Pace.NEW_EPOCH;
             case NETWORK_EXCEPTION, REQUEST_TIMED_OUT, KAFKA_STORAGE_ERROR -> Pace.FAILED;
+            // The broker may not have created the replica's log yet.
+            case NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION ->
+                cooperative.contains(replica.broker()) ? Pace.BEHIND : Pace.UNOBSERVABLE;
             default -> Pace.UNOBSERVABLE;
         };
     }

@@ -89,8 +89,9 @@ final class RestartRisks {
     }
 
     /**
-     * Kafka keeps a leader, or replaces it with the first in-sync replica of the assignment. A lagging replica may have
-     * left the ISR by then, so the one after it counts too.
+     * Kafka keeps a leader, or replaces it with the first in-sync replica of the assignment. A lagging or silent
+     * replica
+     * may have left the ISR by then, so the one after it counts too.
      */
     private List<Integer> possibleLeaders(PartitionReplicas partition) {
         // The metadata omits a leader that lacks this client's listener.
@@ -98,14 +99,15 @@ final class RestartRisks {
                 ? Stream.of(partition.leader())
                 : partition.isr().stream().filter(id -> id != node && withoutListener.contains(id));
         List<Integer> candidates = Stream.concat(current, partition.replicas().stream())
-                .filter(id -> id != node && partition.isr().contains(id) && !down.contains(id))
+                .filter(id -> id != node && partition.isr().contains(id))
+                .filter(id -> !down.contains(id) || health.uncertainBrokers().contains(id))
                 .distinct()
                 .toList();
 
         List<Integer> leaders = new ArrayList<>();
         for (int candidate : candidates) {
             leaders.add(candidate);
-            if (!health.replication().isLagging(partition, candidate)) {
+            if (!down.contains(candidate) && !health.replication().isLagging(partition, candidate)) {
                 break;
             }
         }

@@ -65,7 +65,9 @@ final class ThrottleNotes {
             if (count > 0) {
                 notes.add("In " + HealthText.count(count, "partition") + ", a replica is catching up under the"
                         + " replication throttle of broker " + throttle.broker + ". To remove that throttle, run: "
-                        + connection.tools().deleteSetting(throttle.broker, throttle.setting));
+                        + connection
+                                .tools()
+                                .deleteSetting(throttle.broker, settings.apply(throttle.broker), throttle.setting));
             }
         }
         return notes;

@@ -58,15 +58,17 @@ class BrokerAddressesTest {
                 "A://a:1              |                       | B | unknown"
             })
     void findsTheAddressInTheSettings(String listeners, String advertised, String name, String expected) {
-        var settings = new BrokerSettings(Map.of(
-                "listeners",
-                listeners,
-                "advertised.listeners",
-                Objects.toString(advertised, ""),
-                "inter.broker.listener.name",
-                Objects.toString(name, ""),
-                "security.inter.broker.protocol",
-                "SSL"));
+        var settings = new BrokerSettings(
+                Map.of(
+                        "listeners",
+                        listeners,
+                        "advertised.listeners",
+                        Objects.toString(advertised, ""),
+                        "inter.broker.listener.name",
+                        Objects.toString(name, ""),
+                        "security.inter.broker.protocol",
+                        "SSL"),
+                Set.of());
 
         Optional<Node> address = settings.interBrokerAddress(new Node(1, "client", 9092));
 

@@ -137,14 +137,23 @@ class ReplicationQueryTest {
         "KAFKA_STORAGE_ERROR,          true",
         "NETWORK_EXCEPTION,            true"
     })
-    void aRefusedRequestGivesANoteButAFailureRulesTheReplicaOut(Errors error, boolean isRuledOut) throws Exception {
+    void aRejectedRequestGivesANoteButAFailureRulesTheReplicaOut(Errors error, boolean isRuledOut) throws Exception {
         replicas.logEndErrors.put(3, error);
 
         observe();
 
         var replication = Replication.of(replicas.partitions(), evidence);
-        assertEquals(isRuledOut, replication.isLagging(replicas.partitions().get(0), 3));
-        assertEquals(!isRuledOut, notes().contains("on broker 3 was refused"), notes());
+        boolean isLagging = replication.isLagging(replicas.partitions().get(0), 3);
+        assertEquals(error == Errors.UNKNOWN_LEADER_EPOCH, isLagging);
+        assertEquals(isRuledOut, isLagging || findings().uncertainBrokers().contains(3));
+        assertEquals(!isRuledOut, notes().contains("on broker 3 was rejected"), notes());
+    }
+
+    @Test
+    void aFollowerThatLosesItsLogIsBehind() throws Exception {
+        replicas.events.put(replicas.nowMs + 1_000, () -> replicas.logEndErrors.put(3, Errors.NOT_LEADER_OR_FOLLOWER));
+
+        assertEquals(Pace.BEHIND, observe().paces().get(3));
     }
 
     @Test
@@ -153,7 +162,7 @@ class ReplicationQueryTest {
 
         observe();
 
-        assertTrue(notes().contains("on brokers 2, 3 was refused, or a proxy"), notes());
+        assertTrue(notes().contains("on brokers 2, 3 was rejected, or a proxy"), notes());
         assertEquals(Replication.UNOBSERVED, Replication.of(replicas.partitions(), evidence));
     }
 
@@ -172,7 +181,7 @@ class ReplicationQueryTest {
         replicas.fetchIntervalsMs.put(3, 90_000L);
         observe();
         assertEquals(List.of(), findings().unchecked());
-        assertTrue(notes().contains("broker 3 needed more than 2 s"), notes());
+        assertTrue(notes().contains("broker 3 didn't reach the leader's end offset"), notes());
 
         replicas.fetchIntervalsMs.put(2, 90_000L);
         observe();
@@ -190,6 +199,12 @@ class ReplicationQueryTest {
         var both = Map.of(quiet.partition(), idle, other, idle);
 
         assertTrue(Replication.of(List.of(quiet, busy), both).isLagging(quiet, 3));
+
+        var growing = new PartitionEvidence(idle.leaderAnswer(), ALL_KEEP_UP, true);
+        TopicPartition third = new TopicPartition("followed", 0);
+        var followed = new PartitionReplicas(third, 1, quiet.isr(), quiet.replicas(), isr, 2, List.of(), List.of());
+        var all = Map.of(quiet.partition(), idle, other, idle, third, growing);
+        assertFalse(Replication.of(List.of(quiet, busy, followed), all).isLagging(quiet, 3));
 
         PartitionReplicas moving = busy.withReassignment(List.of(3), List.of());
         assertFalse(Replication.of(List.of(quiet, moving), both).isLagging(quiet, 3));

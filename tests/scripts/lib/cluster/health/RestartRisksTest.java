@@ -30,6 +30,7 @@ class RestartRisksTest {
         "MISSING_LISTENER,   123, 2, 14, the state of broker 3",
         "MISSING_LISTENER,   123, 1, 0,  would continue",
         "UNREACHABLE,        132, 1, 14, the state of broker 3",
+        "SILENT_BROKER,      132, 1, 14, the state of broker 3",
         "NOT_SERVING,        321, 1, 14, the state of broker 3",
         "NOT_SERVING,        32,  1, 0,  would continue"
     })
@@ -54,7 +55,8 @@ class RestartRisksTest {
     private static ClusterHealth health(String fault, String assignment, int minIsr) {
         List<Integer> replicas =
                 assignment.chars().mapToObj(Character::getNumericValue).toList();
-        boolean isHidden = fault.equals("MISSING_LISTENER") || fault.equals("UNREACHABLE");
+        boolean isHidden =
+                Set.of("MISSING_LISTENER", "UNREACHABLE", "SILENT_BROKER").contains(fault);
         boolean leads = replicas.get(0) == 3;
         int leader = leads && fault.equals("MISSING_LISTENER") ? PartitionReplicas.NO_LEADER_ID : replicas.get(0);
 

@@ -24,8 +24,8 @@ public final class WriteProbe implements AutoCloseable {
     /** This covers an election of the controller, followed by the end of a dead broker's session. */
     private static final Duration FAILOVER_LIMIT = Duration.ofSeconds(35);
 
-    /** A write waits until a slow follower has left the ISR, so this must be longer than that takes. */
-    private static final int REQUEST_TIMEOUT_MS = 15_000;
+    /** A patient request would wait until a slow follower is back in the ISR, and miss that others were rejected. */
+    private static final int REQUEST_TIMEOUT_MS = 2_000;
 
     private static final int METADATA_TIMEOUT_MS = 5_000;
     private static final long ROUND_INTERVAL_MS = 200;

@@ -119,6 +119,10 @@ class MisconfiguredClusterTest {
 
         brokers.newControllerPorts.put(3, 1);
         assertSays(run(Health::run, "--restart=2"), Cli.REFUSED, "Voter 3 advertises", "localhost:1");
+
+        // A static quorum doesn't use the advertised address.
+        brokers.settings.put("controller.quorum.voters", "3@localhost:" + brokers.controllerPort(3));
+        run(Health::run).exits(Cli.OK);
     }
 
     @Test

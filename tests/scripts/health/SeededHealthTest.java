@@ -43,7 +43,10 @@ import support.WriteProbe;
 @Tag("nightly")
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class SeededHealthTest {
-    private static final String USUAL_SEEDS = "1-4";
+    /**
+     * These have a missing listener, no fault, a closed inter-broker port, a closed client port and a slow follower.
+     */
+    private static final String USUAL_SEEDS = "2,10,14,24,48";
 
     /** A slow follower rejoins the ISR once in this time, and a user's loop would keep asking until then. */
     private static final Duration RETRY_TIME = RestartTrial.REPLICA_LAG_TIME.multipliedBy(2);
@@ -199,7 +202,10 @@ class SeededHealthTest {
                     .filter(each -> each.explains(failure, faults, plan, answer))
                     .findFirst();
 
-            log.add(limit.map(known -> "the limit " + known).orElse("a false yes"));
+            String outcome = limit.map(known -> "the limit " + known).orElse("a false yes");
+            if (!log.get(log.size() - 1).equals(outcome)) {
+                log.add(outcome);
+            }
             assertTrue(limit.isPresent(), "health said yes to " + plan + ", but " + failures + "\n" + answer);
         }
     }

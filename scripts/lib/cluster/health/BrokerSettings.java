@@ -27,6 +27,7 @@ record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
     private static final String LISTENERS = "listeners";
     private static final String ADVERTISED_LISTENERS = "advertised.listeners";
     private static final String CONTROLLER_LISTENERS = "controller.listener.names";
+    private static final String STATIC_VOTERS = "controller.quorum.voters";
     private static final String INTER_BROKER_LISTENER = "inter.broker.listener.name";
     private static final String INTER_BROKER_PROTOCOL = "security.inter.broker.protocol";
 
@@ -35,6 +36,7 @@ record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
             LISTENERS,
             ADVERTISED_LISTENERS,
             CONTROLLER_LISTENERS,
+            STATIC_VOTERS,
             INTER_BROKER_LISTENER,
             INTER_BROKER_PROTOCOL,
             FOLLOWER_THROTTLE,
@@ -81,6 +83,11 @@ record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
 
     /** Returns the address that a combined node would announce as the active controller, if it has set one. */
     Optional<Node> advertisedControllerAddress(int node) {
+        // The voters of a static quorum use the addresses in their own settings instead.
+        if (!values.getOrDefault(STATIC_VOTERS, "").isBlank()) {
+            return Optional.empty();
+        }
+
         String name =
                 values.getOrDefault(CONTROLLER_LISTENERS, "").split(",", -1)[0].strip();
         return find(node, values.getOrDefault(ADVERTISED_LISTENERS, ""), name)

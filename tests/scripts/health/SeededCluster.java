@@ -121,15 +121,17 @@ final class SeededCluster {
     private void configure(int node, boolean isVoter) {
         boolean isBroker = plan.topology().brokers().contains(node) || !isVoter;
         List<Port> ports = new ArrayList<>(isBroker ? List.of(usersPort, SETUP_PORT, Port.INTERNAL) : List.of());
+        List<String> roles = new ArrayList<>(isBroker ? List.of("broker") : List.of());
         if (isVoter) {
             ports.add(Port.CONTROLLER);
+            roles.add("controller");
         }
 
         int[] voters = toArray(plan.topology().voters());
         String listeners = nodes.listeners(node, ports.toArray(Port[]::new));
         nodes.set(
                 node,
-                "process.roles=" + (isBroker && isVoter ? "broker,controller" : isBroker ? "broker" : "controller"),
+                "process.roles=" + String.join(",", roles),
                 plan.topology() == Topology.DYNAMIC_QUORUM
                         ? "controller.quorum.bootstrap.servers=" + nodes.addresses(Port.CONTROLLER, voters)
                         : "controller.quorum.voters=" + nodes.voters(voters),

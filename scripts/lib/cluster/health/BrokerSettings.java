@@ -45,7 +45,7 @@ record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
     private static final Pattern LISTENER =
             Pattern.compile("(?<name>[^:]+)://\\[?(?<host>[^\\[\\]]*)]?:(?<port>\\d{1,5})");
 
-    /** Some versions hide the value of a throttle, so a dynamic setting without a value is kept as an empty one. */
+    /** A broker may withhold the value of a setting, so one that has been set is then kept with an empty value. */
     static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
         Map<String, String> values = new HashMap<>();
         Set<String> clusterWide = new HashSet<>();

@@ -124,7 +124,7 @@ public record ClusterHealth(
         return partitions.stream().filter(PartitionReplicas::isBeingReassigned).count();
     }
 
-    /** Counts the partitions that are healthy according to the metadata, although this client can't use them. */
+    /** Counts the partitions that are healthy according to the metadata, but whose leaders didn't respond. */
     long unservedCount() {
         Set<Integer> down = downBrokers();
         return partitions.stream()

@@ -119,7 +119,7 @@ public final class HealthQuery {
         partitions.run();
         ReplicaSurvey survey = ReplicaSurvey.NONE;
         if (!quorum.isLost()) {
-            // This follows the ISRs at once, because a move that ends in between looks like a missing replica.
+            // Read these right after the ISRs. A reassignment that ends in between looks like a missing replica.
             partitions.addReassignments(connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
             survey = ReplicaSurvey.take(
                     connection, executor, running, partitions, addressQuery, demandFor(view, partitions));

@@ -67,8 +67,8 @@ public final class HealthScreen {
         List<String> lines = new ArrayList<>();
         int unservedCount = (int) health.unservedCount();
         if (unservedCount > 0) {
-            lines.add("This client can't use " + HealthText.count(unservedCount, "partition")
-                    + ", although no replica is missing.");
+            lines.add("No leader was seen to serve " + HealthText.count(unservedCount, "partition")
+                    + " to this client, although no replica is missing.");
         }
 
         int healthyCount = health.partitions().size() - partitionProblems.size() - unservedCount;

@@ -31,7 +31,7 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
     private final List<Unchecked> unchecked = new ArrayList<>();
     private boolean isListed;
 
-    /** This is set once the reassignments are wanted, and until a request for them fails. */
+    /** While this is present, each refresh also reads the reassignments. A failed request clears it. */
     private OptionalInt reassignmentsTimeoutMs = OptionalInt.empty();
 
     PartitionQuery(Admin admin) {

@@ -20,7 +20,11 @@ import scripts.lib.core.kafka.PartitionReplicas;
 record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
     static final Replication UNOBSERVED = new Replication(Set.of(), Set.of());
 
-    /** A broker that is behind anywhere counts in an idle partition only if it follows that leader in a busy one. */
+    /**
+     * An idle partition can't reveal a slow follower. So if a broker is behind in any partition, its idle replicas
+     * count
+     * as lagging too, unless it keeps up with the same leader in a busy partition.
+     */
     static Replication of(List<PartitionReplicas> partitions, Map<TopicPartition, PartitionEvidence> evidence) {
         Set<Integer> behindSomewhere = new TreeSet<>();
         Set<ImpactModel.Link> working = new HashSet<>();

@@ -143,6 +143,7 @@
 //SOURCES ../lib/crashtest/run/PeriodLoop.java
 //SOURCES ../lib/crashtest/run/ReferenceRuns.java
 //SOURCES ../lib/crashtest/run/Replay.java
+//SOURCES ../lib/crashtest/run/TableSurvey.java
 //SOURCES ../lib/crashtest/stacks/JvmDump.java
 //SOURCES ../lib/crashtest/stacks/PythonDump.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java

@@ -67,6 +67,7 @@
 //SOURCES ../lib/crashtest/checks/KeyedTableCheck.java
 //SOURCES ../lib/crashtest/checks/LastOffsetCheck.java
 //SOURCES ../lib/crashtest/checks/LateOutput.java
+//SOURCES ../lib/crashtest/checks/MethodLimits.java
 //SOURCES ../lib/crashtest/checks/MissingRecords.java
 //SOURCES ../lib/crashtest/checks/OrderCheck.java
 //SOURCES ../lib/crashtest/checks/OutputPieces.java
@@ -76,10 +77,13 @@
 //SOURCES ../lib/crashtest/checks/ReplacedRows.java
 //SOURCES ../lib/crashtest/checks/RequestCheck.java
 //SOURCES ../lib/crashtest/checks/RestartCheck.java
+//SOURCES ../lib/crashtest/checks/RestartedRows.java
 //SOURCES ../lib/crashtest/checks/Resumptions.java
 //SOURCES ../lib/crashtest/checks/RowStories.java
 //SOURCES ../lib/crashtest/checks/SinkOutput.java
 //SOURCES ../lib/crashtest/checks/StallCheck.java
+//SOURCES ../lib/crashtest/checks/StoredKinds.java
+//SOURCES ../lib/crashtest/checks/TableMisfit.java
 //SOURCES ../lib/crashtest/checks/TopicOutput.java
 //SOURCES ../lib/crashtest/checks/Warning.java
 //SOURCES ../lib/crashtest/faults/AppTraits.java

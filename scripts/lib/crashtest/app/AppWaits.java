@@ -84,6 +84,7 @@ public final class AppWaits {
                 if (app.isStarting() || progress.backlog() == 0) {
                     idle.reset();
                 }
+                app.feeder().gate().reopenIfStuck();
                 app.feeder().suspend(idle.sinceChange(handled.getAsLong()).dividedBy(nudgeDelay()) % 2 == 1);
                 return condition.call();
             });

@@ -1,11 +1,10 @@
 package scripts.lib.crashtest.app;
 
 import java.time.Duration;
-import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
-import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.history.Entry;
-import scripts.lib.crashtest.output.OutputRecorder;
 
 /**
  * Updates the keys of earlier records on purpose, however many keys there are. That shows whether a sink keeps one row
@@ -15,10 +14,6 @@ public final class KeyUpdates {
     /** This includes the record of another key that may follow the pair. */
     public static final int MAX_RECORDS_WITH_PAIR = 3;
 
-    /** An application that filters records is unlikely to store this many in a row. */
-    private static final int PROBE_RECORDS = 24;
-
-    private static final Duration MAX_PROBE_TIME = Duration.ofSeconds(10);
     private static final int BURST_RECORDS = 24;
     private static final int MAX_OVERTAKEN_RECORDS = 100;
     private static final Duration OVERTAKING_TIMEOUT = Duration.ofSeconds(5);
@@ -26,59 +21,11 @@ public final class KeyUpdates {
     private final RunningApp app;
     private final KeyedSink sink;
     private final InputProgress progress;
-    private final OutputRecorder output;
 
     public KeyUpdates(RunningApp app, KeyedSink sink) {
         this.app = app;
         this.sink = sink;
         progress = app.progress();
-        output = progress.output;
-    }
-
-    private boolean isAllowed() {
-        Entry.Header header = app.state().plan.header();
-        return header.keys().isPresent() && header.sink() && output.tracksIds() && !header.compareChosen();
-    }
-
-    /** Returns true if the options allow a keyed table, and the sink has no two rows of one key so far. */
-    public boolean mayBeKeyedTable() {
-        BitSet rows = output.sinkRows();
-        return isAllowed()
-                && !rows.isEmpty()
-                && rows.stream().map(sink.keys()::numberOf).distinct().count() == rows.cardinality();
-    }
-
-    /** Waits for the output of the first records if necessary, and returns true if it may come from a keyed table. */
-    public boolean awaitSignOfKeyedTable() throws Exception {
-        if (isAllowed()) {
-            try (Hook wait = app.state().awaited.begin(KeyedSink.AWAITED)) {
-                sink.awaitCurrent();
-            }
-        }
-        return mayBeKeyedTable();
-    }
-
-    /**
-     * The sink is a keyed table only if each of several updates replaces its key's row. That rules out one that should
-     * keep every record, and has lost most of them.
-     */
-    public void recognizeKeyedTable() throws Exception {
-        int first = progress.fed();
-        int round = Math.min(Math.min(sink.keys().count, first), PROBE_RECORDS);
-        long startNanos = app.nanoTime();
-        app.record(new Entry.CaughtUp(first, false));
-        try (Hook wait = app.state().awaited.begin(KeyedSink.AWAITED)) {
-            do {
-                feedUpdatesOf(progress.fed() - round, round);
-                if (!sink.awaitCurrent() || !mayBeKeyedTable()) {
-                    return;
-                }
-            } while (progress.fed() - first < PROBE_RECORDS
-                    && app.state().clock.since(startNanos).compareTo(MAX_PROBE_TIME) < 0);
-        }
-
-        output.useKeyedTable(progress.fed());
-        app.feeder().limitBy(sink);
     }
 
     /** Feeds several records of each key at once, which an application may reorder. Call this after a drain. */
@@ -110,6 +57,21 @@ public final class KeyUpdates {
     /** Feeds one record with the key of each of these earlier ones. The paced input must be paused or held. */
     public void feedUpdatesOf(int first, int count) {
         feedWithUpdates(0, IntStream.range(first, first + count));
+    }
+
+    /**
+     * Feeds one record with the key of each of these earlier ones. No fault may be active.
+     *
+     * @param template returns the earlier record whose template a key gets
+     */
+    public void feedRepetitions(List<Integer> records, IntUnaryOperator template) {
+        int index = progress.fed();
+        for (int earlier : records) {
+            Entry.SameTemplate repetition = new Entry.SameTemplate(index++, template.applyAsInt(earlier));
+            sink.keys().add(repetition);
+            app.record(repetition);
+        }
+        feedWithUpdates(0, records.stream().mapToInt(Integer::intValue));
     }
 
     private void feedWithUpdates(int recordsInTurn, IntStream updated) {

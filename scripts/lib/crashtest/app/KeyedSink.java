@@ -18,7 +18,7 @@ import scripts.lib.faults.model.FaultTask;
  * an inspection has found the wrong ones. Only {@link KeyUpdates} feeds more.
  */
 public final class KeyedSink implements InputFeeder.Gate {
-    static final String AWAITED = "each key's newest record to reach the sink";
+    private static final String AWAITED = "each key's newest record to reach the sink";
 
     private static final Duration MAX_COMMIT_WAIT = Duration.ofSeconds(10);
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
@@ -35,7 +35,15 @@ public final class KeyedSink implements InputFeeder.Gate {
     /** An inspection has already found these records missing, so nothing waits for them any more. */
     private final Set<Integer> givenUp = ConcurrentHashMap.newKeySet();
 
+    private final IdleTimer atGate;
+
     private volatile boolean isInputHeld;
+
+    /** Is true if an instance has started since the last inspection, and may rebuild the table. */
+    private volatile boolean hasRestarted;
+
+    /** Is true once a row has stayed wrong despite the time for a rebuild, which the run then saves. */
+    private boolean hasMissedRebuild;
 
     /** The table has been checked for this many records. */
     private volatile int checked;
@@ -46,9 +54,10 @@ public final class KeyedSink implements InputFeeder.Gate {
         waits = new AppWaits(app);
         progress = app.progress();
         output = progress.output;
+        atGate = new IdleTimer(app::nanoTime);
     }
 
-    InputKeys keys() {
+    public InputKeys keys() {
         return plan.records().keys().orElseThrow();
     }
 
@@ -61,6 +70,10 @@ public final class KeyedSink implements InputFeeder.Gate {
     /** Half of the rows stay as they are, so that they show if a fault brings back an old record. */
     @Override
     public int pacedLimit() {
+        if (app.isStarting()) {
+            hasRestarted = true;
+        }
+
         int start = checkedRecords();
         return isInputHeld ? 0 : start + (keys().count + 1) / 2;
     }
@@ -75,6 +88,25 @@ public final class KeyedSink implements InputFeeder.Gate {
         app.record(new Entry.ShortBurst(wanted, fed));
     }
 
+    /** A row that stays wrong would hold the input for ever, so it becomes a finding. */
+    @Override
+    public void reopenIfStuck() throws Exception {
+        if (isInputHeld || !app.feeder().isAtGate() || !isAllCommitted() || app.isStarting()) {
+            atGate.reset();
+        } else if (atGate.sinceChange(progress.fed() + app.otherActivity()).compareTo(rowDelay()) > 0) {
+            app.readOutput();
+            if (!isCurrent() && app.areIntermediateTopicsDrained() && app.isKafkaHealthy()) {
+                recordInspection();
+            }
+            atGate.reset();
+        }
+    }
+
+    /** Returns true if an inspection has found a wrong row. */
+    public boolean hasGivenUp() {
+        return !givenUp.isEmpty();
+    }
+
     /** Returns why a fault couldn't feed any record. */
     public String explainLackOfInput() {
         return output.isKeyed() ? "every key still had an unchecked record" : "the input file had too few records";
@@ -87,7 +119,8 @@ public final class KeyedSink implements InputFeeder.Gate {
         return checked;
     }
 
-    private IntStream missing() {
+    /** Returns the newest records of the keys whose rows don't hold them. */
+    public IntStream missing() {
         NewestRecords rule = new NewestRecords(keys(), plan.records()::isAltered, this::isOptional);
         return IntStream.of(rule.missingFrom(output.sinkRows()::get, progress.fed()));
     }
@@ -115,10 +148,8 @@ public final class KeyedSink implements InputFeeder.Gate {
         }
 
         holdInput();
-        try (Hook wait = app.state().awaited.begin(AWAITED)) {
-            if (!awaitCurrent()) {
-                recordInspection();
-            }
+        if (!awaitCurrent()) {
+            recordInspection();
         }
         try {
             task.run();
@@ -158,6 +189,7 @@ public final class KeyedSink implements InputFeeder.Gate {
         while (!app.isStarting() && awaitCurrent()) {
             if (!app.isStarting() && output.recordIf(this::isCurrent, caughtUp)) {
                 checked = progress.fed();
+                hasRestarted = false;
                 return true;
             }
         }
@@ -169,6 +201,8 @@ public final class KeyedSink implements InputFeeder.Gate {
         boolean isExcused = app.isStarting() || !app.isKafkaHealthy();
         app.record(new Entry.CaughtUp(progress.fed(), isExcused));
         if (!isExcused) {
+            hasMissedRebuild |= mayBeRebuilding();
+            hasRestarted = false;
             missing().forEach(givenUp::add);
             checked = progress.fed();
         }
@@ -189,24 +223,40 @@ public final class KeyedSink implements InputFeeder.Gate {
     }
 
     /** Returns false if a row is still wrong after the application has committed everything, or has stopped working. */
-    boolean awaitCurrent() throws Exception {
-        AppTimeouts timeouts = app.state().timeouts;
+    public boolean awaitCurrent() throws Exception {
         if (output.isKeyed()) {
             app.readOutput();
         }
-        waits.whileProgressing(timeouts::patience, () -> {
-            app.pollOutput();
-            return isCurrent() || (isAllCommitted() && !app.isStarting() && app.areIntermediateTopicsDrained());
-        });
+        try (Hook wait = app.state().awaited.begin(AWAITED)) {
+            waits.whileProgressing(app.state().timeouts::patience, () -> {
+                app.pollOutput();
+                return isCurrent() || (isAllCommitted() && !app.isStarting() && app.areIntermediateTopicsDrained());
+            });
 
-        waits.whileProgressing(plan.limits()::outputDelay, () -> {
-            app.pollOutput();
-            return isCurrent();
-        });
+            waits.whileProgressing(this::rowDelay, () -> {
+                app.pollOutput();
+                return isCurrent();
+            });
+        }
         if (!isCurrent()) {
             app.readOutput();
         }
         return isCurrent();
+    }
+
+    /** Returns how long a row may stay wrong after everything has been committed. */
+    private Duration rowDelay() {
+        Duration outputDelay = plan.limits().outputDelay();
+        return mayBeRebuilding()
+                ? AppTimeouts.max(outputDelay, app.state().timeouts.patience())
+                : outputDelay;
+    }
+
+    /** Commits don't show the progress of an application that reads its old records again. */
+    private boolean mayBeRebuilding() {
+        return hasRestarted
+                && !hasMissedRebuild
+                && missing().anyMatch(index -> output.hasLostRowOf(index) && !givenUp.contains(index));
     }
 
     private boolean isAllCommitted() {

@@ -16,7 +16,14 @@ final class CoverageCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
         List<Finding> findings = new ArrayList<>();
-        untested(history).forEach(text -> findings.add(new Finding.Untested(text)));
+        if (history.header.faultless()) {
+            findings.add(new Finding.Untested("Any fault. Remove --scenario none."));
+        } else {
+            untested(history).forEach(text -> findings.add(new Finding.Untested(text)));
+            if (history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1)) {
+                findings.add(Finding.Untested.ofOptions("Rebalances between instances. Add --instances 2."));
+            }
+        }
         notes(history).forEach(text -> findings.add(new Finding.Note(text)));
         history.last(Entry.Connections.class).ifPresent(connections -> {
             findings.add(new Finding.Field("addresses", connections.others()));
@@ -29,12 +36,6 @@ final class CoverageCheck implements HistoryCheck {
 
     private static List<String> untested(History history) {
         List<String> untested = new ArrayList<>();
-        if (history.header.faultless()) {
-            return List.of("Any fault. Remove --scenario none.");
-        }
-        if (history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1)) {
-            untested.add("Rebalances between instances. Add --instances 2.");
-        }
         history.last(Entry.ReducedRate.class)
                 .ifPresent(rate -> untested.add("The full rate of "
                         + Quantity.of(rate.requested()) + " records a second. The application handled about "

@@ -14,6 +14,7 @@ enum Excuse {
     BAD("crash-test made the record bad on purpose"),
     SKIPPED("crash-test skipped the record to get the application past a bad one"),
     TRUNCATED("Kafka lost the input"),
+    UNPROVEN("the application may delete or ignore such a record on purpose"),
     REPLACED("another record of its key replaced it before the sink was read, which is normal between the faults");
 
     private final String reason;

@@ -57,7 +57,27 @@ public interface Finding {
     record Caveat(String text) implements Finding {}
 
     /** Something that a PASS doesn't cover, and how to test it. */
-    record Untested(String text) implements Finding {}
+    record Untested(String text, Origin origin) implements Finding {
+        /** The limits are listed in this order, because the later ones apply to most runs. */
+        public enum Origin {
+            APPLICATION,
+            COMPARISON,
+            OPTIONS
+        }
+
+        /** Creates a limit that follows from what this application did. */
+        public Untested(String text) {
+            this(text, Origin.APPLICATION);
+        }
+
+        static Untested ofComparison(String text) {
+            return new Untested(text, Origin.COMPARISON);
+        }
+
+        public static Untested ofOptions(String text) {
+            return new Untested(text, Origin.OPTIONS);
+        }
+    }
 
     /** The number of records in each output. */
     record Outputs(Map<String, Long> totals) implements Finding {}

@@ -7,9 +7,8 @@ import scripts.lib.crashtest.history.History;
 
 /** Reports a sink in which a repeated record leaves no trace, because it only replaces a row. */
 final class HiddenDuplicates {
-    private static final String ADVICE = "add --compare final-values, make --output-command print each key with a"
-            + " value that a duplicate would change, such as a total, and empty the table with --setup unless it is in"
-            + " {state}.";
+    /** A reference run must not find the rows of the run before it. */
+    static final String EMPTY_TABLE = "begin each run with an empty table, from --setup or in {state}";
 
     private HiddenDuplicates() {}
 
@@ -17,10 +16,10 @@ final class HiddenDuplicates {
         boolean isRequired = history.header.guarantee().forbidsDuplicates();
         if (history.isKeyed() && isRequired) {
             return List.of(new Finding.Doubt("The sink keeps one row for each key, which hides duplicates, so"
-                    + " exactly-once wasn't checked. To check it, " + ADVICE));
+                    + " exactly-once wasn't checked. " + advise(history)));
         }
         if (history.isKeyed()) {
-            return List.of(new Finding.Untested("Duplicates in the sink. To find them, " + ADVICE));
+            return List.of(Finding.Untested.ofComparison("Duplicates in the sink. " + advise(history)));
         }
 
         if (isRequired && history.header.compare() != Compare.IDS && replacesOnlyIds(history)) {
@@ -29,11 +28,22 @@ final class HiddenDuplicates {
                     + " change, such as a total."));
         }
         if (comparesReplacedRows(history)) {
-            return List.of(new Finding.Untested("Duplicates that don't change what the output command prints."));
+            return List.of(
+                    Finding.Untested.ofComparison("Duplicates that don't change what the output command prints."));
         }
         return history.header.compare() == Compare.FINAL_VALUES
-                ? List.of(new Finding.Untested("Duplicates that don't change a final value."))
+                ? List.of(Finding.Untested.ofComparison(
+                        "Duplicates that don't change a final value, and a lost record whose value a later one"
+                                + " of its key replaces."))
                 : List.of();
+    }
+
+    /** Final values can't be compared for HTTP requests. */
+    private static String advise(History history) {
+        return history.hasHttpInput()
+                ? "To find duplicates, make the output command print a table that keeps every record."
+                : "To find duplicates, add --compare final-values, make the output command print each key with a value"
+                        + " that a duplicate would change, such as a total, and " + EMPTY_TABLE + ".";
     }
 
     /** Returns true if whole records are compared, but the sink doesn't keep all of its lines. */

@@ -90,10 +90,8 @@ final class IdCheck {
     }
 
     static List<Finding> check(History history) {
-        if (history.header.compare() != Compare.IDS || !history.has(Entry.PeriodEnd.class)) {
-            return List.of();
-        }
-        return new IdCheck(history).findings;
+        boolean comparesIds = history.header.compare() == Compare.IDS && !history.has(Entry.NearlyKeyed.class);
+        return comparesIds && history.has(Entry.PeriodEnd.class) ? new IdCheck(history).findings : List.of();
     }
 
     private Optional<Excuse> excuseOf(int index) {
@@ -103,6 +101,8 @@ final class IdCheck {
             return Optional.of(Excuse.BAD);
         } else if (!history.inputs.isAcknowledged(index)) {
             return Optional.of(Excuse.UNACKNOWLEDGED);
+        } else if (copies.isUnproven(index)) {
+            return Optional.of(Excuse.UNPROVEN);
         } else if (copies.isOnlyReplaced(index)) {
             return Optional.of(Excuse.REPLACED);
         }
@@ -176,7 +176,7 @@ final class IdCheck {
         if (neverSeenWithoutFault > 0 && neverSeenWithoutFault == fed) {
             return Optional.of((missing + hint).strip());
         }
-        if (neverSeenWithoutFault > 0 && !history.header.compareChosen()) {
+        if (neverSeenWithoutFault > 0 && !history.header.compareChosen() && !history.isKeyed()) {
             return Optional.of((missing + "If the application should keep every record, it has lost them, and"
                             + " --compare ids makes that a FAIL. " + hint)
                     .strip());
@@ -208,7 +208,7 @@ final class IdCheck {
                 : share + valid + " " + noun + " reached " + destination;
         findings.add(new Finding.Counts(differences, subject));
         findings.addAll(Excuse.account(fedRecords, arrived, differences.total(Differences.Kind.LOST), excused));
-        findings.add(new Finding.Untested("The values of the output records. "
+        findings.add(Finding.Untested.ofComparison("The values of the output records. "
                 + (history.header.sink()
                         ? "Make the output command print only the rows whose values are right."
                         : "Add --compare records.")));
@@ -216,7 +216,9 @@ final class IdCheck {
                 .filter(feed -> feed.topics().size() > 1)
                 .isPresent()) {
             findings.add(new Finding.Untested("Whether the output for an ID used its record from every input topic."
-                    + " Add --compare records."));
+                    + (history.isKeyed()
+                            ? " Make the output command print only the rows that have the values of each topic."
+                            : " Add --compare records.")));
         }
         history.header.outputs().forEach(this::reportLaterSharing);
 

@@ -49,6 +49,8 @@ public final class IdCopies {
     /** Each of these counts as one copy in a keyed table, because it isn't known to be lost. */
     private final BitSet replacedUnseen = new BitSet();
 
+    private final Set<Integer> unproven = new HashSet<>();
+
     /** The period in which each ID last disappeared from the sink. */
     private final Map<Integer, Integer> removals = new HashMap<>();
 
@@ -75,6 +77,7 @@ public final class IdCopies {
         TopicOutput.forEach(history, this::addRecord);
         if (history.isKeyed()) {
             KeyedRows table = new KeyedRows(history);
+            unproven.addAll(table.unproven.keySet());
             for (int index = 0; index < size; index++) {
                 replacedUnseen.set(index, table.wasReplacedUnseen(index));
                 runningSink.counts[index] = table.wasSeen(index) || replacedUnseen.get(index) ? 1 : 0;
@@ -207,6 +210,11 @@ public final class IdCopies {
     /** Returns true if the record's arrival rests only on another record that has its row in a keyed table. */
     boolean isOnlyReplaced(int index) {
         return replacedUnseen.get(index) && copies(index) > 0 && (isMirrored || inTopics(index) == 0);
+    }
+
+    /** Returns true if the record is missing from a keyed table that may not be meant to store it. */
+    public boolean isUnproven(int index) {
+        return unproven.contains(index) && copies(index) == 0;
     }
 
     boolean wasSeenInTopics(int index) {

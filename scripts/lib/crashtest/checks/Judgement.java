@@ -31,13 +31,13 @@ public final class Judgement {
         private List<HistoryCheck> withGeneralChecks() {
             List<HistoryCheck> all = new ArrayList<>(List.of(new EndingCheck()));
             all.addAll(preconditions);
-            all.addAll(List.of(KeyedTableCheck::check, HiddenDuplicates::check));
+            all.addAll(List.of(TableMisfit::check, KeyedTableCheck::check, HiddenDuplicates::check));
             all.addAll(List.of(new RequestCheck(), IdCheck::check, new ReferenceCheck(), OrderCheck::check));
             all.addAll(others);
             all.addAll(List.of(new StallCheck(), new DestinationCheck(), new RestartCheck(), new CommitCheck()));
             all.add(LastOffsetCheck::checkLastRecords);
             all.addAll(remarks);
-            all.addAll(List.of(new FaultCheck(), new CoverageCheck(), Clues::check));
+            all.addAll(List.of(new FaultCheck(), new CoverageCheck(), MethodLimits::check, Clues::check));
             return all;
         }
     }

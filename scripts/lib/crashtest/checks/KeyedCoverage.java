@@ -2,6 +2,7 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,16 +28,35 @@ record KeyedCoverage(History history, KeyedRows table) {
                 .map(history.periods()::get)
                 .ifPresent(period -> findings.add(new Finding.Doubt("The table couldn't be checked after '"
                         + period.title() + "', because a fault was still active or the test was suspended.")));
-        if (table.hasSeveralRowsOfOneKey) {
-            findings.add(new Finding.Doubt(
-                    "After a fault, the sink had several rows for one key, so it is unknown which one counts."
-                            + " Make the key unique, and use one sink for all instances."));
-        }
+        table.severalRows.entrySet().stream()
+                .min(Map.Entry.comparingByValue())
+                .map(first ->
+                        describeSeveralRows(first.getKey(), history.periods().get(first.getValue())))
+                .ifPresent(findings::add);
 
+        findings.addAll(describeRestarts());
         findings.addAll(describeUnseenRecords());
         findings.addAll(describeShortBursts());
         findings.addAll(describeLonelyKeys());
         return findings;
+    }
+
+    private Finding describeSeveralRows(int key, Period period) {
+        return new Finding.Doubt("The sink had several rows for " + Quantity.of(table.severalRows.size(), "key")
+                + ", first for " + InputKeys.name(key) + " in '" + period.title() + "', so it is unknown which row"
+                + " counts. If that is intended, make the output command print only each key's newest row. Otherwise,"
+                + " make the key unique, and use one sink for all instances.");
+    }
+
+    private List<Finding> describeRestarts() {
+        if (table.restarts.areProved()) {
+            return List.of();
+        }
+        return List.of(new Finding.Untested("A restart that loses rows, because the pending records wrote each row"
+                + " again. "
+                + (history.keys().count < KEYS_FOR_BURST
+                        ? "Use --keys " + KEYS_FOR_BURST + "."
+                        : "Use more keys, or shorten the application's commit interval.")));
     }
 
     /** A record that was replaced on purpose only tested the order. */
@@ -64,13 +84,14 @@ record KeyedCoverage(History history, KeyedRows table) {
         int fullBurst = history.all(Entry.ShortBurst.class).stream()
                 .mapToInt(Entry.ShortBurst::wanted)
                 .reduce(2 * keys + 1, Math::max);
+        String advice =
+                keys < InputKeys.MAX_COUNT ? " Use --keys " + Math.min(fullBurst, InputKeys.MAX_COUNT) + "." : "";
         String reason = ", because a key gets its next record only after its row has been read.";
         return List.of(new Finding.Untested(
                 keys < KEYS_FOR_BURST
                         ? faults + " with several records in each partition" + reason + " Use --keys " + KEYS_FOR_BURST
                                 + "."
-                        : "A backlog or a batch of more than " + Quantity.of(keys, "record") + reason + " Use --keys "
-                                + Math.min(fullBurst, InputKeys.MAX_COUNT) + "."));
+                        : "A backlog or a batch of more than " + Quantity.of(keys, "record") + reason + advice));
     }
 
     private List<Finding> describeLonelyKeys() {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.NewestRecords;
 import scripts.lib.crashtest.history.OutputRoles;
@@ -36,10 +37,16 @@ final class KeyedRows {
     /** The first inspection that found each record missing. */
     final Map<Integer, WrongRow> wrong = new TreeMap<>();
 
+    /** The rows that would be wrong, but that the application may have removed or skipped on purpose. */
+    final Map<Integer, WrongRow> unproven = new TreeMap<>();
+
     /** The periods that ended without a valid inspection of their last records. */
     final Set<Integer> uninspected = new TreeSet<>();
 
-    boolean hasSeveralRowsOfOneKey;
+    /** The first period in which an inspection found several rows for a key, by the key. */
+    final Map<Integer, Integer> severalRows = new TreeMap<>();
+
+    final RestartedRows restarts;
 
     private final History history;
     private final NewestRecords rule;
@@ -58,16 +65,37 @@ final class KeyedRows {
 
     KeyedRows(History history) {
         this.history = history;
+        restarts = new RestartedRows(history);
+        rule = ruleFor(history);
+        history.replay(this::add);
+        uninspected.addAll(doubtful.values());
+        if (!wrong.isEmpty()) {
+            setAsideUnproven(new StoredKinds(history));
+        }
+    }
+
+    static NewestRecords ruleFor(History history) {
         BitSet truncated = history.inputs.truncated();
-        rule = new NewestRecords(
+        return new NewestRecords(
                 history.keys(),
                 history.exemptions::isUnchecked,
                 index -> !history.inputs.isAcknowledged(index)
                         || truncated.get(index)
                         || history.exemptions.mayBeLost(index)
                         || history.roles.isInTopic(index, OutputRoles.Role.DEAD_LETTERS));
-        history.replay(this::add);
-        uninspected.addAll(doubtful.values());
+    }
+
+    /** If a record may delete rows, no missing row is proved, because an update may need the row that it deleted. */
+    private void setAsideUnproven(StoredKinds stored) {
+        boolean mayDelete = wrong.values().stream().anyMatch(row -> row.actual.isEmpty() && !isProved(row, stored));
+        wrong.values().stream()
+                .filter(row -> !isProved(row, stored) || (mayDelete && row.actual.isEmpty()))
+                .forEach(row -> unproven.put(row.newest, row));
+        wrong.keySet().removeAll(unproven.keySet());
+    }
+
+    private boolean isProved(WrongRow row, StoredKinds stored) {
+        return wasSeen(row.newest) || stored.includes(row.newest);
     }
 
     boolean wasSeen(int index) {
@@ -76,7 +104,7 @@ final class KeyedRows {
 
     /** Returns true if no read has shown the record, and another one of its key has hidden whether it was stored. */
     boolean wasReplacedUnseen(int index) {
-        if (wasSeen(index)) {
+        if (wasSeen(index) || unproven.containsKey(index)) {
             return false;
         }
         if (wrong.containsKey(index)) {
@@ -94,6 +122,10 @@ final class KeyedRows {
         } else if (entry instanceof Entry.CaughtUp caughtUp) {
             inspect(caughtUp.inputs(), period, caughtUp.excused() || wasSuspended);
             wasSuspended = false;
+        } else if (entry instanceof Entry.Crash crash) {
+            restarts.onRestart(true, crash.committed(), copies.keySet());
+        } else if (entry instanceof Evidence.Restart restart) {
+            restarts.onRestart(false, restart.committed(), copies.keySet());
         } else if (entry instanceof Entry.Suspended) {
             wasSuspended = true;
         } else if (entry instanceof Entry.Stall) {
@@ -138,7 +170,8 @@ final class KeyedRows {
 
     private void inspect(int inputs, int period, boolean isExcused) {
         inspected = inputs;
-        hasSeveralRowsOfOneKey |= !keysWithSeveralRows.isEmpty();
+        keysWithSeveralRows.stream().forEach(key -> severalRows.putIfAbsent(key, period));
+        restarts.onInspection(copies.keySet());
 
         int[] missing = rule.missingFrom(copies::containsKey, inputs);
         if (missing.length > 0) {

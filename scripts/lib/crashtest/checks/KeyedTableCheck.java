@@ -34,13 +34,22 @@ public record KeyedTableCheck(History history, InputKeys keys) {
                         .orElse(Conclusion.NONE);
     }
 
+    /** Returns the missing records that the application may have deleted or ignored on purpose. */
+    public static Set<Integer> findUnproven(History history) {
+        return new KeyedRows(history).unproven.keySet();
+    }
+
     static List<Finding> check(History history) {
         return history.isKeyed() ? new KeyedTableCheck(history, history.keys()).report() : List.of();
     }
 
     private List<Finding> report() {
         KeyedRows table = new KeyedRows(history);
-        List<Finding> findings = new ArrayList<>(new KeyedCoverage(history, table).describe());
+        List<Finding> findings = new ArrayList<>();
+        if (!table.unproven.isEmpty()) {
+            findings.add(TableMisfit.ofUnproven(history, table.unproven.values()));
+        }
+        findings.addAll(new KeyedCoverage(history, table).describe());
         findings.add(new Finding.Field("staleRows", table.wrong.size()));
         if (table.wrong.isEmpty()) {
             findings.add(new Finding.Caveat(

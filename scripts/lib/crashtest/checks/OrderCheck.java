@@ -75,11 +75,14 @@ public final class OrderCheck {
     static List<Finding> check(History history) {
         if (history.header.keys().isEmpty()) {
             return history.header.compare() == Compare.IDS && !history.header.faultless()
-                    ? List.of(new Finding.Untested(
+                    ? List.of(Finding.Untested.ofOptions(
                             "The order within a key. Add --keys 3, which needs {id} in the value."))
                     : List.of();
         }
-        return history.has(Entry.PeriodEnd.class) ? new OrderCheck(history).report() : List.of();
+
+        // A table that replaces its rows doesn't print them in the order in which they were stored.
+        boolean hasOrder = history.has(Entry.PeriodEnd.class) && !history.has(Entry.NearlyKeyed.class);
+        return hasOrder ? new OrderCheck(history).report() : List.of();
     }
 
     private void add(String name, int index, int period) {

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.InputTable;
@@ -127,7 +128,19 @@ public final class RequestCheck implements HistoryCheck {
         if (history.header.faultless() || history.isMirrored()) {
             return List.of();
         }
+
+        Entry.Header header = history.header;
+        List<String> options = new ArrayList<>();
+        if (!header.sink()) {
+            options.add("--output-command");
+        }
+        if (header.outputs().isEmpty()) {
+            options.add("--output");
+        }
+        if (header.compare() != Compare.IDS) {
+            options.add("--compare ids");
+        }
         return List.of(new Finding.Untested("Whether a database and a topic agree after a request without a response."
-                + " Add both --output-command and --output, with --compare ids."));
+                + (options.isEmpty() ? "" : " Use " + String.join(" and ", options) + ".")));
     }
 }

@@ -119,7 +119,18 @@ public final class StallCheck implements HistoryCheck {
         if (!comparesIds && stall.kind() == StallKind.WAITS_FOR_INPUT) {
             return Optional.of("If it doesn't commit its last records, it can be tested only with --compare ids.");
         }
+        if (stall.kind() == StallKind.WAITS_FOR_INPUT && mayBeDeletion(history, stall.input())) {
+            return Optional.of("That record may delete its row or be ignored on purpose, which only its commit would"
+                    + " show. Commit each record's offset plus one, or leave such records out of the input.");
+        }
         return isBeforeFaults ? excuseWithoutFault(history, stall) : Optional.empty();
+    }
+
+    private static boolean mayBeDeletion(History history, int index) {
+        return history.isKeyed()
+                && history.inputs.has(index)
+                && !new KeyedRows(history).wasSeen(index)
+                && !new StoredKinds(history).includes(index);
     }
 
     /** Before the first fault, a record may stay unhandled because the application filters or rejects it. */

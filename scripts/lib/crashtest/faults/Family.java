@@ -48,8 +48,8 @@ public interface Family {
 
     List<Step> steps(Scope scope, AppTraits app);
 
-    /** Returns a line for "Not tested" if a run with faults has left out this family, or an important part of it. */
-    Optional<String> describeUntested(History history);
+    /** Names the family's important faults that a run has left out, for a list under "Not tested". */
+    List<String> describeOmitted(History history);
 
     /** Returns the faults for --explore. Their order and their weights determine the schedules of a seed. */
     default List<FaultKind> randomFaults(RandomScope scope) {

@@ -66,9 +66,21 @@ public interface Entry {
     @Op("mirrored")
     record Mirrored() implements Entry {}
 
-    /** Without a fault, each of the last of this many records replaced the sink's row for its key. */
+    /**
+     * Without a fault, each of the last of this many records replaced the sink's row for its key.
+     *
+     * @param templates the number of templates that each input cycles through
+     */
     @Op("keyed-table")
-    record KeyedTable(int inputs) implements Entry {}
+    record KeyedTable(int inputs, List<Integer> templates) implements Entry {}
+
+    /** After this many records without a fault, the sink resembled a keyed table, but some of its rows differed. */
+    @Op("nearly-keyed")
+    record NearlyKeyed(int inputs, List<Integer> templates) implements Entry {}
+
+    /** While no fault is active, a record repeats the template of an earlier one, to show whether that is stored. */
+    @Op("same-template")
+    record SameTemplate(int input, int earlier) implements Entry {}
 
     /**
      * The application has caught up with this many records, so each key's row must now hold the newest of them.

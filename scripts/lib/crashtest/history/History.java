@@ -56,6 +56,7 @@ public final class History {
 
         keys = header.keys().map(InputKeys::new);
         keys.ifPresent(known -> all(Entry.SameKey.class).forEach(known::add));
+        keys.ifPresent(known -> all(Entry.SameTemplate.class).forEach(known::add));
 
         roles = knownRoles.orElseGet(() -> new OutputRoles(header));
         if (knownRoles.isEmpty()) {

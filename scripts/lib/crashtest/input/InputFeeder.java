@@ -45,6 +45,9 @@ public final class InputFeeder {
 
         /** Is called if the limit has shortened a fault's burst. */
         default void onShortBurst(int wanted, int fed) {}
+
+        /** Is called again and again while the run waits for something that needs further input. */
+        default void reopenIfStuck() throws Exception {}
     }
 
     private final InputRecords records;
@@ -131,6 +134,10 @@ public final class InputFeeder {
 
     public synchronized void limitBy(Gate newGate) {
         gate = newGate;
+    }
+
+    public synchronized Gate gate() {
+        return gate;
     }
 
     /** Returns true while only the gate holds the input back. */

@@ -14,13 +14,20 @@ import scripts.lib.crashtest.input.schema.SchemaFile;
  */
 public record InputPlan(InputRecords records, List<Topic> topics, Optional<HttpInput> http, List<Preload> preloads) {
     /** @param records returns the topic's record for each index, and all topics' records for an index share their ID */
-    public record Topic(String name, IntFunction<AppRecord> records, Optional<SchemaFile> schema) {}
+    public record Topic(String name, IntFunction<AppRecord> records, int templates, Optional<SchemaFile> schema) {}
 
     /** Records that are written before the application starts, and aren't checked. */
     public record Preload(String name, List<AppRecord> records, Optional<SchemaFile> schema) {}
 
     public List<String> topicNames() {
         return topics.stream().map(Topic::name).toList();
+    }
+
+    /** Returns the number of templates or listed records of each input. */
+    public List<Integer> templates() {
+        return isHttp()
+                ? List.of(records.templates())
+                : topics.stream().map(Topic::templates).toList();
     }
 
     /** Returns the input topics, followed by these output topics and the preloaded ones. */

@@ -27,6 +27,11 @@ public abstract class InputRecords {
     /** Returns the number of records, or {@link #UNLIMITED}. */
     public abstract int limit();
 
+    /** Returns the number of records after which their templates repeat. */
+    public int templates() {
+        return limit();
+    }
+
     /** Returns the same record whenever it is called with the same index. */
     protected abstract AppRecord original(int index);
 
@@ -47,6 +52,11 @@ public abstract class InputRecords {
     /** Returns the keys of --keys, if the records have them. */
     public Optional<InputKeys> keys() {
         return Optional.empty();
+    }
+
+    /** Returns the number whose remainder selects the template for a record. */
+    public int turnOf(int index) {
+        return keys().map(known -> known.turnOf(index)).orElse(index);
     }
 
     /** Returns an ID that several records share, if there is one. */

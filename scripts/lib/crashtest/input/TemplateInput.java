@@ -96,10 +96,15 @@ public final class TemplateInput extends InputRecords {
     }
 
     @Override
+    public int templates() {
+        return templates.size();
+    }
+
+    @Override
     protected synchronized AppRecord original(int index) {
         issued = Math.max(issued, index + 1);
 
-        AppRecord record = Template.withId(templates.get(index % templates.size()), id(index));
+        AppRecord record = Template.withId(templates.get(turnOf(index) % templates.size()), id(index));
         return keys.map(known -> Template.withKey(record, known.nameOf(index))).orElse(record);
     }
 

@@ -135,7 +135,8 @@ public final class InputOptions {
 
         List<InputPlan.Topic> planned = new ArrayList<>();
         if (url == null) {
-            planned.add(new InputPlan.Topic(first.name(), records::get, first.schemaFor(records::get, first.size())));
+            planned.add(new InputPlan.Topic(
+                    first.name(), records::get, records.templates(), first.schemaFor(records::get, first.size())));
             for (InputSource joined : sources.subList(1, sources.size())) {
                 planned.add(joined.joinWith(records, location, remarks::add));
             }

@@ -133,7 +133,7 @@ final class InputSource {
         IntFunction<AppRecord> records;
         if (areTemplates(read)) {
             records = index -> {
-                AppRecord record = Template.withId(read.records().get(index % size), first.id(index));
+                AppRecord record = Template.withId(read.records().get(first.turnOf(index) % size), first.id(index));
                 return first.keys()
                         .map(keys -> Template.withKey(record, keys.nameOf(index)))
                         .orElse(record);
@@ -143,7 +143,7 @@ final class InputSource {
         }
 
         int checked = first.limit() == InputRecords.UNLIMITED ? size : first.limit();
-        return new InputPlan.Topic(name(), records, schemaFor(records, checked));
+        return new InputPlan.Topic(name(), records, size, schemaFor(records, checked));
     }
 
     /** If the IDs repeat, the records are paired by their order. */

@@ -244,10 +244,10 @@ public final class OutputRecorder {
     }
 
     /** From now on, a record counts as stored once the sink has held it, or a later record of its key. */
-    public synchronized void useKeyedTable(int inputs) {
+    public synchronized void useKeyedTable(Entry.KeyedTable table) {
         isKeyed = true;
         followKeys();
-        history.accept(new Entry.KeyedTable(inputs));
+        history.accept(table);
     }
 
     public synchronized boolean isKeyed() {
@@ -269,6 +269,12 @@ public final class OutputRecorder {
         BitSet rows = new BitSet();
         inSink.stream().filter(index -> !input.isAltered(index)).forEach(rows::set);
         return rows;
+    }
+
+    /** Returns true if a keyed table no longer has the newest row that it has shown for this record's key. */
+    public synchronized boolean hasLostRowOf(int inputIndex) {
+        Integer newest = newestRows.get(keyOf(inputIndex));
+        return newest != null && !inSink.get(newest);
     }
 
     private boolean hasReachedSink(int inputIndex) {

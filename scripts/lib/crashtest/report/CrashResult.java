@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Differences;
@@ -69,6 +71,24 @@ public record CrashResult(
         String result() {
             return verdict.map(Result::word).orElse("skipped");
         }
+    }
+
+    /** Returns true if both results have the same verdict, the same numbers of anomalies and the same failed rows. */
+    boolean agreesWith(CrashResult other) {
+        return verdict == other.verdict
+                && Stream.of(Differences.Kind.values()).allMatch(kind -> total(kind) == other.total(kind))
+                && failedRows().equals(other.failedRows());
+    }
+
+    private long total(Differences.Kind kind) {
+        return differences.containsKey(kind) ? differences.get(kind).total : 0;
+    }
+
+    private List<Integer> failedRows() {
+        return IntStream.range(0, rows.size())
+                .filter(row -> rows.get(row).verdict.equals(Optional.of(Result.FAIL)))
+                .boxed()
+                .toList();
     }
 
     public CrashResult withRepeatCommand(Optional<String> command) {

@@ -34,12 +34,15 @@ public final class CrashTestModel implements OwnPage {
         return true;
     }
 
-    /** Replaces the stored result with the one from the history. Returns the stored last line if it differs. */
+    /**
+     * Replaces the stored result with the one from the history. Returns the stored last line if the verdict or
+     * a finding differs. Another wording isn't another result.
+     */
     public Optional<String> replaceResult(CrashResult judged) {
         Optional<CrashResult> stored = result;
         result = Optional.of(
                 judged.withRepeatCommand(judged.repeatCommand().or(() -> stored.flatMap(CrashResult::repeatCommand))));
-        return stored.map(CrashResult::sentence).filter(sentence -> !sentence.equals(judged.sentence()));
+        return stored.filter(earlier -> !earlier.agreesWith(judged)).map(CrashResult::sentence);
     }
 
     @Override

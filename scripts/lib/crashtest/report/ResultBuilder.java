@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.report;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -71,6 +72,7 @@ public final class ResultBuilder {
     private List<String> untested() {
         return judgement.all(Finding.Untested.class).stream()
                 .filter(gap -> judgement.result() == Result.PASS)
+                .sorted(Comparator.comparing(Finding.Untested::origin))
                 .map(Finding.Untested::text)
                 .distinct()
                 .toList();

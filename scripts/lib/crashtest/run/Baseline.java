@@ -25,13 +25,15 @@ final class Baseline {
     private static final Duration MAX_WARM_UP_TIME = Duration.ofSeconds(10);
 
     private final Stage stage;
+    private final TableSurvey survey;
     private final RunPlan plan;
     private final OutputRecorder output;
 
     /** A sink may write to Kafka only at its start, as a Kafka Connect worker does. */
     private boolean writesToKafka;
 
-    Baseline(Stage stage) {
+    Baseline(Stage stage, TableSurvey survey) {
+        this.survey = survey;
         this.stage = stage;
         plan = stage.plan;
         output = stage.progress.output;
@@ -59,6 +61,9 @@ final class Baseline {
     /** Feeds the first records, and lets the application drain them. */
     void run() throws Exception {
         Duration processing = measure(stage.pacing.startBaseline());
+        if (survey.hasFoundMisfit()) {
+            return;
+        }
 
         // A JVM needs the first records to warm up, so a slow start says little about the application's speed.
         if (stage.pacing.isReduced()
@@ -74,11 +79,15 @@ final class Baseline {
         recognizeMirror();
         requireProxiedWrites();
         if (hasMissingIds()) {
-            stage.record(new Entry.Hint(suggest()));
+            // Options for filters and IDs don't help a table that replaces its rows. The checks describe that.
+            if (!survey.resemblesKeyedTable()) {
+                stage.record(new Entry.Hint(suggest()));
+            }
         } else if (!plan.header().faultless()) {
             new CommitMeasurement(stage).run();
             stage.drain();
         }
+        survey.repeatMissingRecords();
     }
 
     /** Returns how long the application took to handle the records up to the given number. */
@@ -91,10 +100,10 @@ final class Baseline {
         Duration feeding = Duration.between(start, stage.clock.now());
 
         // The records that probe the sink say nothing about the speed, so their time doesn't count.
-        Optional<Instant> caughtUpAt = Optional.empty();
-        if (stage.keyUpdates.awaitSignOfKeyedTable()) {
-            caughtUpAt = Optional.of(stage.clock.now());
-            stage.keyUpdates.recognizeKeyedTable();
+        Optional<Instant> caughtUpAt = first == 0 ? survey.classify() : Optional.empty();
+        if (survey.hasFoundMisfit()) {
+            // A drain would wait for records that the table isn't meant to keep.
+            return Duration.ZERO;
         }
         stage.drain();
         Duration processing = Duration.between(
@@ -155,11 +164,6 @@ final class Baseline {
     }
 
     private String suggest() {
-        if (stage.keyUpdates.mayBeKeyedTable()) {
-            return "The sink has at most one row for each key, but not every record replaced its key's row. A table"
-                    + " can be checked by key only if each record does.";
-        }
-
         SortedSet<String> others = stage.traffic.writtenTopics();
         others.removeAll(plan.header().outputs());
         others.removeIf(topic -> topic.matches(".*-(changelog|repartition)") || output.isRead(topic));

@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.run;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -43,7 +44,7 @@ public final class Families {
     static final Judgement.FamilyChecks CHECKS = new Judgement.FamilyChecks(
             collect(family -> family.checks().preconditions()),
             collect(family -> family.checks().others()),
-            collect(Families::remarksOf));
+            remarks());
 
     /** If no fault claims a line, the first one with its keyword parses it, so the lab's order comes first. */
     static final List<Fault> FAULTS = Stream.concat(
@@ -57,13 +58,20 @@ public final class Families {
         return ALL.stream().<T>flatMap(family -> part.apply(family).stream()).toList();
     }
 
-    private static List<HistoryCheck> remarksOf(Family family) {
-        HistoryCheck coverage = history -> family.describeUntested(history).stream()
-                .filter(text -> !history.header.faultless())
-                .<Finding>map(Finding.Untested::new)
-                .toList();
-        return Stream.concat(family.checks().remarks().stream(), Stream.of(coverage))
-                .toList();
+    private static List<HistoryCheck> remarks() {
+        List<HistoryCheck> remarks =
+                new ArrayList<>(collect(family -> family.checks().remarks()));
+        remarks.add(Families::describeOmittedFaults);
+        return remarks;
+    }
+
+    private static List<Finding> describeOmittedFaults(History history) {
+        List<String> omitted = collect(family -> family.describeOmitted(history));
+        if (omitted.isEmpty() || history.header.faultless()) {
+            return List.of();
+        }
+        return List.of(Finding.Untested.ofOptions(
+                "These faults, which are part of --scenario all: " + String.join(", ", omitted) + "."));
     }
 
     /** The action must be a fault. */

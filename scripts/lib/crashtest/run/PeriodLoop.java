@@ -87,6 +87,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private final Surroundings surroundings;
     private final InputPacing pacing;
     private final AppDrain drain;
+    private final TableSurvey survey;
     private final Baseline baseline;
     private final Stage stage;
     private final ClusterImpact impact;
@@ -117,7 +118,8 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         pacing = new InputPacing(state, rate, scenario.faultCount(), scenario.reservedRecords());
         drain = new AppDrain(app);
         stage = new Stage(app, drain, pacing, surroundings::say);
-        baseline = new Baseline(stage);
+        survey = new TableSurvey(stage);
+        baseline = new Baseline(stage, survey);
         impact = new ClusterImpact(state);
 
         Families.ALL.forEach(family -> injectors.put(family, family.join(stage)));
@@ -142,7 +144,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         close();
 
         History history = app.history();
-        if (Judgement.isHopeless(history, Families.CHECKS, pacing.isUnlimited())) {
+        if (survey.hasFoundMisfit() || Judgement.isHopeless(history, Families.CHECKS, pacing.isUnlimited())) {
             app.tryReread();
             isEndExplained = true;
             throw new Cli.Exit(Cli.INCOMPLETE, "The output was wrong even without a fault.");
@@ -230,6 +232,11 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             isEndExplained = true;
             app.record(new Entry.Note("--fail-fast skipped the faults after the first failure."));
             throw new Cli.Exit(Cli.INCOMPLETE, "The run ended at its first failure.");
+        }
+
+        if (survey.hasFoundMisfit()) {
+            isEndExplained = true;
+            throw new Cli.Exit(Cli.INCOMPLETE, "A record wasn't stored even without a fault.");
         }
 
         faultNumber++;
@@ -341,6 +348,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         }
         if (!isLastingFaultActive()) {
             new RecoveryProbe(stage).runIfRepeatedSince(Math.max(0, app.feeder().count() - RecoveryProbe.RECORDS));
+            survey.repeatMissingRecords();
         }
         close();
     }

@@ -184,7 +184,7 @@ public final class AppProbe {
         InputPlan.Topic standIn = plan.topics().get(0);
         var single = new InputPlan(
                 plan.records(),
-                List.of(new InputPlan.Topic(topic, standIn.records(), standIn.schema())),
+                List.of(new InputPlan.Topic(topic, standIn.records(), standIn.templates(), standIn.schema())),
                 Optional.empty(),
                 List.of());
         InputTable inputs = new InputTable();

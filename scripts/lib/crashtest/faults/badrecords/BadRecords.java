@@ -34,10 +34,8 @@ public final class BadRecords implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
-        return history.has(FedBadRecord.class)
-                ? Optional.empty()
-                : Optional.of("Malformed records. Add --scenario bad-records.");
+    public List<String> describeOmitted(History history) {
+        return history.has(FedBadRecord.class) ? List.of() : List.of("malformed records");
     }
 
     @Override

@@ -58,11 +58,9 @@ public final class Dependencies implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
+    public List<String> describeOmitted(History history) {
         boolean hasRun = history.hasFault(DependencyFault.HANG.name, DependencyFault.HANG_ONCE.name);
-        return hasRun || !history.has(DependencyUse.class)
-                ? Optional.empty()
-                : Optional.of("A dependency that hangs. Use --scenario dependencies.");
+        return hasRun || !history.has(DependencyUse.class) ? List.of() : List.of("a dependency that hangs");
     }
 
     @Override

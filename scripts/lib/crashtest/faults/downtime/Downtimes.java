@@ -25,10 +25,10 @@ public final class Downtimes implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
+    public List<String> describeOmitted(History history) {
         return history.hasFault(BACKLOG.name, PARTITIONS.name, GAPS.name) || history.hasHttpInput()
-                ? Optional.empty()
-                : Optional.of("A backlog, new partitions, and offset gaps. Use --scenario all.");
+                ? List.of()
+                : List.of("a backlog", "new partitions", "offset gaps");
     }
 
     @Override

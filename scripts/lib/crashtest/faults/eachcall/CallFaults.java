@@ -70,10 +70,10 @@ public final class CallFaults implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
+    public List<String> describeOmitted(History history) {
         return history.all(PlannedTable.class).stream().anyMatch(PlannedTable::whole)
-                ? Optional.empty()
-                : Optional.of("Every fault at each call. Use --scenario calls.");
+                ? List.of()
+                : List.of("every fault at each call");
     }
 
     @Override

@@ -57,7 +57,7 @@ enum Fate {
             case DEAD_LETTER -> Optional.of("dead: The record went to a dead-letter topic.");
             case NOT_ACCEPTED -> Optional.of("refused: The request wasn't accepted, so its record needn't be stored.");
             case UNKNOWN ->
-                Optional.of("?: The output doesn't show the record's ID, so only the whole table is judged.");
+                Optional.of("?: The output doesn't show what became of the record, so only the whole table is judged.");
             default -> Optional.empty();
         };
     }

@@ -60,7 +60,7 @@ final class Fates {
         int expected = history.header.compare() == Compare.IDS
                 ? 1
                 : reference.map(run -> run.copies(input)).orElse(0);
-        if (expected == 0) {
+        if (expected == 0 || actual.isUnproven(input)) {
             return Fate.UNKNOWN;
         }
         if (copies(input) < expected

@@ -14,6 +14,8 @@ import scripts.lib.core.util.Guarantee;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.eachcall.CallTable.Row;
+import scripts.lib.crashtest.history.Compare;
+import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Evidence;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.history.Period;
@@ -60,12 +62,9 @@ final class TableCheck implements HistoryCheck {
         }
 
         if (!repeated.isEmpty()) {
-            String advice = history.isKeyed()
-                    ? ""
-                    : " To check it, print its rows with --output-command, and use --guarantee exactly-once, or"
-                            + " --compare final-values for a total.";
-            findings.add(new Finding.Note("For one record, the application may have repeated "
-                    + String.join(" and ", repeated) + ". That is harmless only for an idempotent write." + advice));
+            findings.add(new Finding.Note(
+                    "For one record, the application may have repeated " + String.join(" and ", repeated)
+                            + ". That is harmless only for an idempotent write." + adviseOnRepetition(history)));
         }
         if (!repeated.isEmpty() && guarantee.forbidsDuplicates()) {
             findings.add(new Finding.Caveat("A repeated write to a dependency wasn't checked."));
@@ -73,6 +72,23 @@ final class TableCheck implements HistoryCheck {
         findings.add(new CallTable(allRows, guarantee));
         findings.addAll(describeCoverage(history, allRows));
         return findings;
+    }
+
+    /** A keyed table has its own advice, and a comparison of final values already notices a changed total. */
+    private static String adviseOnRepetition(History history) {
+        Entry.Header header = history.header;
+        if (history.isKeyed() || (header.sink() && header.compare() == Compare.FINAL_VALUES)) {
+            return "";
+        }
+
+        List<String> steps = new ArrayList<>();
+        steps.add(header.sink() ? "make the output command print its rows" : "print its rows with --output-command");
+        if (header.compare() != Compare.FINAL_VALUES && !header.guarantee().forbidsDuplicates()) {
+            steps.add("use --guarantee exactly-once");
+        }
+        boolean mayCompareTotals = header.compare() != Compare.FINAL_VALUES && !history.hasHttpInput();
+        return " To check it, " + String.join(", and ", steps) + "."
+                + (mayCompareTotals ? " For a total, use --compare final-values." : "");
     }
 
     /** A fault at BEGIN has the same effect as one at the statement after it, whose name says more. */

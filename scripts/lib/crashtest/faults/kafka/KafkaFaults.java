@@ -2,7 +2,6 @@ package scripts.lib.crashtest.faults.kafka;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Injector;
@@ -32,10 +31,8 @@ public final class KafkaFaults implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
-        return history.hasFaultOn(Entry.FaultTarget.CLUSTER)
-                ? Optional.empty()
-                : Optional.of("The failure of a Kafka node. The default scenario has that.");
+    public List<String> describeOmitted(History history) {
+        return history.hasFaultOn(Entry.FaultTarget.CLUSTER) ? List.of() : List.of("the failure of a Kafka node");
     }
 
     @Override

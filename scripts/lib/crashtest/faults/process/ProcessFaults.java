@@ -2,7 +2,6 @@ package scripts.lib.crashtest.faults.process;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import scripts.lib.crashtest.checks.Judgement.FamilyChecks;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
@@ -23,10 +22,8 @@ public final class ProcessFaults implements Family {
     }
 
     @Override
-    public Optional<String> describeUntested(History history) {
-        return history.has(Entry.Crash.class)
-                ? Optional.empty()
-                : Optional.of("A crash of the application. Add 'crash app' to the scenario.");
+    public List<String> describeOmitted(History history) {
+        return history.has(Entry.Crash.class) ? List.of() : List.of("a crash of the application");
     }
 
     @Override

@@ -60,6 +60,35 @@ class KeyedTableCheckTest {
         assertEquals(lost, judgement.differences().orElseThrow().total(Differences.Kind.LOST));
     }
 
+    /** The records alternate between two templates, of which only the second has replaced a row before the fault. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        feed 1; sink; look | INCOMPLETE*no fault can be blamed*no row after ID c, from record 1 of the input file*
+        feed 1; look | INCOMPLETE*key-0 still had ID b after ID c*
+        feed 2; look | FAIL*
+        feed 1; look; feed 1; same-template d c; sink d; look | FAIL*
+        feed 1; sink; look; feed 1; look | INCOMPLETE*no fault can be blamed*
+        feed 1; look; feed 1; same-template d c; look; feed 1; same-template e b; look | FAIL*
+        feed 1; sink c; sink; look | FAIL*
+        feed 1; sink c; look; feed 1; sink d; look; feed 1; look | INCOMPLETE*no fault can be blamed*
+        """)
+    void aFaultIsBlamedOnlyForATemplateThatWasStoredWithoutOne(String script, String expected) {
+        String start = "feed 1; sink a; feed 1; sink b; keyed 2; look / ";
+
+        FindingAssertions.assertLastLine(expected, RunScript.judge("sink one-key", start + script));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "http, false"})
+    void finalValuesAreAdvisedOnlyWhereTheyCanBeCompared(String options, boolean isAdvised) {
+        Judgement nearlyKeyed =
+                RunScript.judge("sink one-key " + options, "feed 2; sink a; nearly-keyed 1; drain; abort");
+        Judgement exactlyOnce = judge("exactly-once " + options, "feed 1; sink c; look");
+
+        assertEquals(isAdvised, nearlyKeyed.lastLine().contains("final-values"), nearlyKeyed.lastLine());
+        assertEquals(isAdvised, exactlyOnce.lastLine().contains("final-values"), exactlyOnce.lastLine());
+    }
+
     @Test
     void aStallExcusesOnlyTheRecordsThatItHeldUp() {
         History history = judge("", "feed 1; look / feed 1; look; stall STUCK d; abort").history;

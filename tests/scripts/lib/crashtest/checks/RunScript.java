@@ -122,7 +122,9 @@ public final class RunScript {
             case "insert" -> new Entry.SinkChange(1, index(rest), Optional.empty(), rest);
             case "delete" -> new Entry.SinkChange(-1, index(rest), Optional.empty(), rest);
             case "evicted" -> new Entry.Eviction(1, 5_000);
-            case "keyed" -> new Entry.KeyedTable(inputs);
+            case "keyed" -> new Entry.KeyedTable(inputs, numbers(words));
+            case "nearly-keyed" -> new Entry.NearlyKeyed(inputs, numbers(words));
+            case "same-template" -> new Entry.SameTemplate(index(words[0]), index(words[1]));
             case "same-key" -> new Entry.SameKey(index(words[0]), index(words[1]));
             case "look" -> new Entry.CaughtUp(inputs, rest.equals("excused"));
             case "suspended" -> new Entry.Suspended(60_000);
@@ -141,6 +143,10 @@ public final class RunScript {
             case "skipped" -> new Entry.Skipped("Fault", 1, rest);
             default -> throw new IllegalArgumentException("Unknown step: " + name);
         };
+    }
+
+    private static List<Integer> numbers(String[] words) {
+        return Stream.of(words).map(Integer::valueOf).toList();
     }
 
     private static int index(String id) {

@@ -68,7 +68,7 @@ class TopicChannelTest {
                 List.of(new AppRecord(Template.ID.getBytes(UTF_8), new byte[1], new RecordHeaders())));
         InputPlan plan = new InputPlan(
                 records,
-                List.of(new InputPlan.Topic(TOPIC, records::get, Optional.empty())),
+                List.of(new InputPlan.Topic(TOPIC, records::get, 1, Optional.empty())),
                 Optional.empty(),
                 List.of());
         Cli.Common connection = Connection.of("test", TestCluster.quiet(), event -> {});

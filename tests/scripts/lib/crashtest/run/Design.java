@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,9 @@ final class Design {
     /** The output command prints how many records each key has stored, instead of its newest ID. */
     boolean printsTotals;
 
+    TableShape tableShape = TableShape.PLAIN;
+    boolean printsOnlyNewestRow;
+
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;
@@ -136,7 +140,11 @@ final class Design {
     int lostByKafka;
 
     static Design ofKeyedTable(int keys, BinaryOperator<Integer> upsert) {
-        TemplateInput input = Inputs.generated("{id}");
+        return ofKeyedTable(keys, 1, upsert);
+    }
+
+    static Design ofKeyedTable(int keys, int templates, BinaryOperator<Integer> upsert) {
+        TemplateInput input = new TemplateInput(Collections.nCopies(templates, Inputs.record("{id}", "{id}")));
         input.spreadOver(keys);
 
         Design design = new Design();
@@ -160,7 +168,7 @@ final class Design {
 
     /** A simulation leaves its bad records in the input, so each simulation needs a new design. */
     RunPlan toPlan() {
-        var topic = new InputPlan.Topic(SimulatedKafka.INPUT, input::get, Optional.empty());
+        var topic = new InputPlan.Topic(SimulatedKafka.INPUT, input::get, input.templates(), Optional.empty());
         return new RunPlan(
                 new Entry.Header(
                         Entry.Header.FORMAT,

@@ -23,11 +23,18 @@ import scripts.lib.crashtest.history.Evidence;
 final class GeneratedTable {
     private static final List<Integer> KEY_COUNTS = List.of(1, 3, 12, 1_000);
     private static final List<String> SCENARIOS = List.of("default", "bad-records", "calls");
+
+    /** The probes before the first fault reach the last of 25 templates, but not always the last of 150. */
+    private static final List<Integer> TEMPLATE_COUNTS = List.of(1, 2, 25, 150);
+
     private static final int KEYS_FOR_EVERY_FAULT = 12;
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(250);
 
     /** A replay brings back old records too, but no generated service needs this long to get past them. */
     private static final int SAMPLES_OF_A_STALE_ROW = 20;
+
+    private static final String EXPLAINED_DOUBT =
+            ".*(had no row|several rows|kept an older record|hides duplicates|may delete its row).*";
 
     private final Blueprint blueprint;
     private final int keys;
@@ -53,7 +60,16 @@ final class GeneratedTable {
         boolean hasFlaw = !blueprint.mayDropRecords() && !blueprint.commitsHighest() && random.nextInt(3) > 0;
         flaw = hasFlaw ? TableFlaw.values()[1 + random.nextInt(TableFlaw.values().length - 1)] : TableFlaw.NONE;
 
-        design = Design.ofKeyedTable(keys, this::upsert);
+        // Half of the tables are plain, and half of those have one template.
+        boolean isPlain = random.nextBoolean();
+        TableShape shape =
+                isPlain ? TableShape.PLAIN : TableShape.values()[1 + random.nextInt(TableShape.values().length - 1)];
+        int templates =
+                isPlain && random.nextBoolean() ? 1 : TEMPLATE_COUNTS.get(random.nextInt(TEMPLATE_COUNTS.size()));
+        boolean needsOtherTemplate = shape == TableShape.DELETES || shape == TableShape.IGNORES;
+
+        design = Design.ofKeyedTable(keys, needsOtherTemplate ? templates + 1 : templates, this::upsert);
+        design.tableShape = shape;
         design.service = (number, world) -> {
             if (number == 1) {
                 sample(world);
@@ -73,38 +89,74 @@ final class GeneratedTable {
             Simulation run = new Simulation(
                     design, BuiltInScenario.of(scenario).orElseThrow().steps(sink));
             entries = run.app.entries;
-            check(run.verdict());
+            if (design.tableShape.isKeyed()) {
+                check(run.verdict(), run.app.output.table);
+            } else {
+                checkNearlyKeyed(run.verdict());
+            }
             return Optional.empty();
         } catch (Exception | AssertionError e) {
             return Optional.of(blueprint + "\n  Table:    " + keys + " keys, " + flaw + ", versions " + comparesVersions
-                    + ", scenario " + scenario + "\n" + e);
+                    + ", " + design.tableShape + ", " + design.input.templates() + " templates, scenario " + scenario
+                    + "\n" + e);
         }
     }
 
     /** The next record of the key may be fed before a sample has seen this one. */
-    private int upsert(int row, int written) {
-        staleSamples.remove(written);
-        return comparesVersions ? Math.max(row, written) : written;
+    private int upsert(int row, int record) {
+        staleSamples.remove(record);
+        return comparesVersions ? Math.max(row, record) : record;
     }
 
     private void sample(SimulatedService.Surroundings world) {
         for (int newest : world.kafka().newestByKey.values()) {
             boolean wasStored = facts.containsKey(newest) && facts.get(newest).copies > 0;
-            if (wasStored && world.output().rowOf(newest) != newest) {
+            if (wasStored && world.output().table.hasLost(newest)) {
                 staleSamples.merge(newest, 1, Integer::sum);
             }
         }
         world.state().clock.schedule(SAMPLE_INTERVAL, () -> sample(world));
     }
 
-    private void check(Event verdict) {
-        List<Integer> lost = facts.keySet().stream()
+    private List<Integer> findLost() {
+        return facts.keySet().stream()
                 .filter(index -> facts.get(index).copies + facts.get(index).deadLetters == 0)
                 .filter(index -> !design.input.isAltered(index) && !isUpdatedInItsCell(index))
                 .sorted()
                 .toList();
-        boolean hasStaleRow = staleSamples.values().stream().anyMatch(count -> count >= SAMPLES_OF_A_STALE_ROW);
-        boolean isWrong = hasStaleRow || !lost.isEmpty();
+    }
+
+    private boolean isWrong() {
+        return staleSamples.values().stream().anyMatch(count -> count >= SAMPLES_OF_A_STALE_ROW)
+                || !findLost().isEmpty();
+    }
+
+    /** The verdict may be incomplete, or the input may never reach the template or the key that differs. */
+    private void checkNearlyKeyed(Event verdict) {
+        String text = verdict.value("text").toString();
+        String evidence = "Lost " + findLost() + ", stale " + staleSamples + ". " + text + verdict.list("causes");
+        switch (verdict.text("verdict")) {
+            case "fail" -> assertTrue((isWrong() && !isSafe()) || mayFailOtherwise(), evidence);
+            case "pass" -> assertFalse(isWrong(), evidence);
+            default -> assertTrue(text.matches(EXPLAINED_DOUBT) || printsNothing(), text);
+        }
+    }
+
+    private boolean printsNothing() {
+        return entries.stream().noneMatch(Entry.SinkChange.class::isInstance);
+    }
+
+    private void check(Event verdict, SimulatedRows table) {
+        List<Integer> lost = findLost();
+        boolean isWrong = isWrong();
+        if (table.destroyedRows > 0 && !isWrong) {
+            // The pending records may have repaired every row, or the run may have noticed a missing one in time.
+            assertTrue(
+                    !verdict.text("verdict").equals("pass")
+                            || verdict.list("untested").toString().contains("A restart that loses rows"),
+                    verdict.fields().toString());
+            return;
+        }
         if (!isWrong && verdict.text("verdict").equals("fail") && mayFailOtherwise()) {
             return;
         }
@@ -162,7 +214,11 @@ final class GeneratedTable {
 
     private boolean isSafe() {
         boolean keepsOrder = comparesVersions || (!hasWorkers() && blueprint.instances() == 1);
-        return flaw == TableFlaw.NONE && keepsOrder && !blueprint.mayDropRecords() && !blueprint.commitsHighest();
+        return flaw == TableFlaw.NONE
+                && design.tableShape != TableShape.EMPTIED
+                && keepsOrder
+                && !blueprint.mayDropRecords()
+                && !blueprint.commitsHighest();
     }
 
     /** Works out from the design alone whether the scenario has a fault that must expose it. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crash-tests generated services that keep one row for each key, and compares the verdicts with their real tables. */
 class GeneratedTablesTest {
-    private static final int MAX_SHOWN_FAILURES = 5;
+    private static final int MAX_SHOWN_FAILURES = 20;
 
     @Tag("slow")
     @Tag("simulation")

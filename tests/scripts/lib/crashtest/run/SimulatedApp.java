@@ -56,6 +56,7 @@ final class SimulatedApp implements RunningApp {
         var surroundings = new SimulatedService.Surroundings(state, group, kafka, database, output, entries::add);
         group.factory = number -> {
             SimulatedInstance instance = new SimulatedInstance(number, design, clock, entries::add);
+            instance.onRestart = () -> output.table.onRestart(clock);
             instance.service = design.service.apply(number, surroundings);
             return instance;
         };

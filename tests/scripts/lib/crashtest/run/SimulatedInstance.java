@@ -12,6 +12,7 @@ import scripts.lib.crashtest.stacks.ThreadState;
 /** One instance of a simulated application. It restarts itself after an exit, as the supervisor would. */
 final class SimulatedInstance implements Instance {
     ServiceLogic service;
+    Runnable onRestart;
     int exits;
 
     private final int number;
@@ -67,6 +68,10 @@ final class SimulatedInstance implements Instance {
 
     @Override
     public void start() {
+        if (readyAtMs > 0) {
+            onRestart.run();
+        }
+
         isAlive = true;
         isWanted = true;
         readyAtMs = clock.nowMs() + design.startupMs;

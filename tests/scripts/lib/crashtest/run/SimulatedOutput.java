@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.reported.RecordId;
@@ -26,7 +24,7 @@ final class SimulatedOutput {
     record Stored(TopicPartition partition, long offset, int input, int period, AppRecord record) {}
 
     final List<Stored> stored = new ArrayList<>();
-    final Map<Integer, Integer> rowsByKey = new TreeMap<>();
+    final SimulatedRows table;
     final OutputRecorder recorder;
     int period = -1;
 
@@ -36,6 +34,7 @@ final class SimulatedOutput {
     SimulatedOutput(Design design, RunPlan plan, Consumer<Entry> history) {
         this.design = design;
         records = plan.records();
+        table = new SimulatedRows(design);
         recorder = new OutputRecorder(
                 new IdFinder(records, RecordId.KEY),
                 new OutputRecorder.Rules(RecordCodec.NONE, plan.header(), new IgnoredFields(List.of()), plan.secrets()),
@@ -54,21 +53,13 @@ final class SimulatedOutput {
         if (!isInSink(record)) {
             recorder.add(record.partition, record.offset, record.record);
         } else {
-            design.upsert.ifPresent(choice -> rowsByKey.merge(keyOf(input), input, choice));
+            design.upsert.ifPresent(choice -> table.write(input, choice));
         }
     }
 
-    private int keyOf(int input) {
-        return records.keys().orElseThrow().numberOf(input);
-    }
-
-    /** Returns the record in the row of this one's key. */
-    int rowOf(int input) {
-        return rowsByKey.get(keyOf(input));
-    }
-
     private String describeTotal(int key) {
-        long total = stored.stream().filter(row -> keyOf(row.input) == key).count();
+        long total =
+                stored.stream().filter(row -> table.keyOf(row.input) == key).count();
         return "key-" + key + "|" + total;
     }
 
@@ -78,10 +69,9 @@ final class SimulatedOutput {
 
     void readSink(boolean isAfterStop) {
         if (design.printsTotals) {
-            recorder.replaceSink(
-                    rowsByKey.keySet().stream().map(this::describeTotal).iterator(), isAfterStop);
+            recorder.replaceSink(table.keys().stream().map(this::describeTotal).iterator(), isAfterStop);
         } else if (design.upsert.isPresent()) {
-            recorder.replaceSink(rowsByKey.values().stream().map(records::id).iterator(), isAfterStop);
+            recorder.replaceSink(table.printed().map(records::id).iterator(), isAfterStop);
         } else if (design.isSink) {
             List<Stored> rows = isAfterStop && design.sinkNeedsApp ? List.of() : stored;
             recorder.replaceSink(

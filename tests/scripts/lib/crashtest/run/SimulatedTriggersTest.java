@@ -48,7 +48,7 @@ class SimulatedTriggersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"hang db for 3s, --scenario dependencies", "feed backlog, --scenario all"})
+    @CsvSource({"hang db for 3s, a dependency that hangs", "feed backlog, a backlog"})
     void aStepThatRanIsNotRecommended(String step, String advice) throws Exception {
         design.hasDatabase = true;
 

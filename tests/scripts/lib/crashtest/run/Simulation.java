@@ -1,6 +1,7 @@
 package scripts.lib.crashtest.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +124,26 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     }
 
     Event verdict() {
-        return toEvent(app.history());
+        Event verdict = toEvent(app.history());
+        assertAdvisesNoGivenOption(verdict);
+        return verdict;
+    }
+
+    private void assertAdvisesNoGivenOption(Event verdict) {
+        List<String> given = new ArrayList<>();
+        if (design.isCompareChosen || design.compare != Compare.IDS) {
+            given.add("--compare " + design.compare);
+        }
+        if (design.guarantee.forbidsDuplicates()) {
+            given.add("--guarantee exactly-once");
+        }
+        if (design.isSink) {
+            given.add("--output-command");
+        }
+        design.keys.ifPresent(keys -> given.add("--keys " + keys + "."));
+
+        String texts = verdict.fields().toString();
+        given.forEach(option -> assertFalse(texts.contains(option), option + " was given: " + texts));
     }
 
     static Event toEvent(History history) {

@@ -42,6 +42,9 @@ public final class KeyedSink implements InputFeeder.Gate {
     /** Is true if an instance has started since the last inspection, and may rebuild the table. */
     private volatile boolean hasRestarted;
 
+    /** Is true from the disappearance of a row after a restart until the next inspection. */
+    private boolean isRebuilding;
+
     /** Is true once a row has stayed wrong despite the time for a rebuild, which the run then saves. */
     private boolean hasMissedRebuild;
 
@@ -189,7 +192,7 @@ public final class KeyedSink implements InputFeeder.Gate {
         while (!app.isStarting() && awaitCurrent()) {
             if (!app.isStarting() && output.recordIf(this::isCurrent, caughtUp)) {
                 checked = progress.fed();
-                hasRestarted = false;
+                forgetRestart();
                 return true;
             }
         }
@@ -202,7 +205,7 @@ public final class KeyedSink implements InputFeeder.Gate {
         app.record(new Entry.CaughtUp(progress.fed(), isExcused));
         if (!isExcused) {
             hasMissedRebuild |= mayBeRebuilding();
-            hasRestarted = false;
+            forgetRestart();
             missing().forEach(givenUp::add);
             checked = progress.fed();
         }
@@ -254,9 +257,15 @@ public final class KeyedSink implements InputFeeder.Gate {
 
     /** Commits don't show the progress of an application that reads its old records again. */
     private boolean mayBeRebuilding() {
-        return hasRestarted
+        isRebuilding |= hasRestarted
                 && !hasMissedRebuild
                 && missing().anyMatch(index -> output.hasLostRowOf(index) && !givenUp.contains(index));
+        return isRebuilding;
+    }
+
+    private void forgetRestart() {
+        hasRestarted = false;
+        isRebuilding = false;
     }
 
     private boolean isAllCommitted() {

@@ -52,11 +52,9 @@ record KeyedCoverage(History history, KeyedRows table) {
         if (table.restarts.areProved()) {
             return List.of();
         }
-        return List.of(new Finding.Untested("A restart that loses rows, because the pending records wrote each row"
-                + " again. "
-                + (history.keys().count < KEYS_FOR_BURST
-                        ? "Use --keys " + KEYS_FOR_BURST + "."
-                        : "Use more keys, or shorten the application's commit interval.")));
+        return List.of(new Finding.Untested("A restart that loses rows, because a later record wrote each row again"
+                + " before it was checked. "
+                + (history.keys().count < KEYS_FOR_BURST ? "Use --keys " + KEYS_FOR_BURST + "." : "Use more keys.")));
     }
 
     /** A record that was replaced on purpose only tested the order. */

@@ -1,7 +1,9 @@
 package scripts.lib.crashtest.checks;
 
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -39,6 +41,9 @@ final class KeyedRows {
 
     /** The rows that would be wrong, but that the application may have removed or skipped on purpose. */
     final Map<Integer, WrongRow> unproven = new TreeMap<>();
+
+    /** The records that leave those rows in doubt, because their kind or their key was never stored. */
+    final Set<Integer> suspects = new TreeSet<>();
 
     /** The periods that ended without a valid inspection of their last records. */
     final Set<Integer> uninspected = new TreeSet<>();
@@ -85,17 +90,48 @@ final class KeyedRows {
                         || history.roles.isInTopic(index, OutputRoles.Role.DEAD_LETTERS));
     }
 
-    /** If a record may delete rows, no missing row is proved, because an update may need the row that it deleted. */
+    /** A record that deletes a row may delete others too, as one that truncates the table does. */
     private void setAsideUnproven(StoredKinds stored) {
-        boolean mayDelete = wrong.values().stream().anyMatch(row -> row.actual.isEmpty() && !isProved(row, stored));
+        Map<Integer, List<Integer>> recordsByKey =
+                IntStream.range(0, fed).boxed().collect(Collectors.groupingBy(this::keyOf));
+        Set<Integer> periodsWithDeletion = new HashSet<>();
+        for (WrongRow row : wrong.values()) {
+            List<Integer> own = findCandidates(row, recordsByKey).stream()
+                    .filter(index -> index == row.newest ? !stored.includes(index) : !stored.includesKindOf(index))
+                    .toList();
+            suspects.addAll(own);
+            if (!own.isEmpty()) {
+                unproven.put(row.newest, row);
+                if (row.actual.isEmpty() && stored.hadRowBefore(row.newest)) {
+                    periodsWithDeletion.add(row.period);
+                }
+            }
+        }
+
         wrong.values().stream()
-                .filter(row -> !isProved(row, stored) || (mayDelete && row.actual.isEmpty()))
+                .filter(row -> row.actual.isEmpty() && periodsWithDeletion.contains(row.period))
                 .forEach(row -> unproven.put(row.newest, row));
         wrong.keySet().removeAll(unproven.keySet());
     }
 
-    private boolean isProved(WrongRow row, StoredKinds stored) {
-        return wasSeen(row.newest) || stored.includes(row.newest);
+    /**
+     * Returns the records that could explain the row. If it is missing, an unseen earlier record may have deleted it,
+     * and the newest one may only update a row that is there.
+     */
+    private List<Integer> findCandidates(WrongRow row, Map<Integer, List<Integer>> recordsByKey) {
+        if (wasSeen(row.newest)) {
+            return List.of();
+        }
+        if (row.actual.isPresent()) {
+            return List.of(row.newest);
+        }
+
+        return recordsByKey.getOrDefault(keyOf(row.newest), List.of()).stream()
+                .filter(index -> index <= row.newest)
+                .filter(index -> !rule.isBad().or(rule.isOptional()).test(index))
+                .sorted(Comparator.reverseOrder())
+                .takeWhile(index -> !wasSeen(index))
+                .toList();
     }
 
     boolean wasSeen(int index) {
@@ -171,7 +207,9 @@ final class KeyedRows {
     private void inspect(int inputs, int period, boolean isExcused) {
         inspected = inputs;
         keysWithSeveralRows.stream().forEach(key -> severalRows.putIfAbsent(key, period));
-        restarts.onInspection(copies.keySet());
+        if (!isExcused) {
+            restarts.onInspection(copies.keySet());
+        }
 
         int[] missing = rule.missingFrom(copies::containsKey, inputs);
         if (missing.length > 0) {

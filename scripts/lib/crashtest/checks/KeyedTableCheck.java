@@ -34,9 +34,9 @@ public record KeyedTableCheck(History history, InputKeys keys) {
                         .orElse(Conclusion.NONE);
     }
 
-    /** Returns the missing records that the application may have deleted or ignored on purpose. */
+    /** Returns the records that the application may have deleted or ignored on purpose. */
     public static Set<Integer> findUnproven(History history) {
-        return new KeyedRows(history).unproven.keySet();
+        return new KeyedRows(history).suspects;
     }
 
     static List<Finding> check(History history) {
@@ -47,7 +47,7 @@ public record KeyedTableCheck(History history, InputKeys keys) {
         KeyedRows table = new KeyedRows(history);
         List<Finding> findings = new ArrayList<>();
         if (!table.unproven.isEmpty()) {
-            findings.add(TableMisfit.ofUnproven(history, table.unproven.values()));
+            findings.add(TableMisfit.ofUnproven(history, table.unproven.values(), table.suspects));
         }
         findings.addAll(new KeyedCoverage(history, table).describe());
         findings.add(new Finding.Field("staleRows", table.wrong.size()));

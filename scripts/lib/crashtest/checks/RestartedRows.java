@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.history.History;
 
 /**
@@ -28,8 +30,21 @@ final class RestartedRows {
         boolean hasCommits = committed.values().stream().anyMatch(offset -> offset > 0);
         Set<Integer> finished = atRest.computeIfAbsent(isCrash, unused -> new HashSet<>());
         rows.stream()
-                .filter(index -> !hasCommits || history.inputs.isCommitted(index, committed))
+                .filter(hasCommits ? index -> history.inputs.isCommitted(index, committed) : isOvertaken(rows))
                 .forEach(finished::add);
+    }
+
+    /** An application that keeps its offsets itself may repeat the last record of each partition. */
+    private Predicate<Integer> isOvertaken(Set<Integer> rows) {
+        if (history.hasHttpInput()) {
+            return index -> true;
+        }
+
+        Map<TopicPartition, Integer> lastRows = new HashMap<>();
+        rows.stream()
+                .filter(history.inputs::has)
+                .forEach(index -> lastRows.merge(history.inputs.partition(index), index, Math::max));
+        return index -> !lastRows.containsValue(index);
     }
 
     void onInspection(Set<Integer> rows) {

@@ -67,7 +67,16 @@ final class StoredKinds {
             return true;
         }
 
-        Integer firstRow = firstRows.get(keys.numberOf(index));
-        return firstRow != null && (firstRow < index ? updating : creating).contains(kindOf(index));
+        return firstRows.containsKey(keys.numberOf(index))
+                && (hadRowBefore(index) ? updating : creating).contains(kindOf(index));
+    }
+
+    /** Returns true if the record's kind has been stored without a fault, so that it isn't a deletion. */
+    boolean includesKindOf(int index) {
+        return templates.isEmpty() || creating.contains(kindOf(index)) || updating.contains(kindOf(index));
+    }
+
+    boolean hadRowBefore(int index) {
+        return firstRows.getOrDefault(keys.numberOf(index), index) < index;
     }
 }

@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -73,24 +74,27 @@ final class TableMisfit {
         return misfit.lacksRecords() ? List.of(doubt, LateOutput.hint(history)) : List.of(doubt);
     }
 
-    /** @param rows are wrong only if the application is meant to store their records */
-    static Finding ofUnproven(History history, Collection<KeyedRows.WrongRow> rows) {
+    /**
+     * @param rows are wrong only if the application is meant to store the suspects
+     * @param suspects are preferred as examples
+     */
+    static Finding ofUnproven(History history, Collection<KeyedRows.WrongRow> rows, Set<Integer> suspects) {
         List<Integer> templates =
                 history.first(Entry.KeyedTable.class).orElseThrow().templates();
-        StoredKinds stored = new StoredKinds(history);
         Stream<KeyState> differing = rows.stream()
-                .sorted(Comparator.comparing(row -> !stored.includes(row.newest())))
+                .sorted(Comparator.comparing(row -> suspects.contains(row.newest())))
                 .map(row ->
                         new KeyState(row.newest(), row.actual().stream().boxed().toList()));
-        return new Finding.Doubt("Some records are missing, but no fault can be blamed, because such records weren't"
-                + " stored without one either: " + new TableMisfit(history, templates, differing).describe());
+        return new Finding.Doubt("Some records are missing, but no fault can be blamed, because some of their"
+                + " kinds or keys were never stored without one: "
+                + new TableMisfit(history, templates, differing).describe());
     }
 
     private static Stream<KeyState> readDifferences(History history, Entry.NearlyKeyed moment) {
         Map<Integer, Integer> copies = new TreeMap<>();
         AtomicBoolean isOver = new AtomicBoolean();
         history.replay((entry, period) -> {
-            if (entry.equals(moment)) {
+            if (entry.equals(moment) || (entry instanceof Entry.SameKey later && later.input() >= moment.inputs())) {
                 isOver.set(true);
             } else if (!isOver.get() && entry instanceof Entry.SinkChange line && history.inputs.has(line.input())) {
                 copies.merge(line.input(), line.change(), Integer::sum);

@@ -79,12 +79,15 @@ final class TableSurvey {
             stage.record(new Entry.CaughtUp(stage.feeder.count(), false));
         }
 
-        if ((storesRepetitions(missing) || !isNearlyKeyed()) && probe()) {
+        if (storesRepetitions(missing) && probe()) {
             output.useKeyedTable(new Entry.KeyedTable(stage.feeder.count(), templates));
             stage.feeder.limitBy(sink);
-        } else if (isNearlyKeyed() || keepsOnlyRecentRows()) {
-            hasFoundMisfit = true;
-            stage.record(new Entry.NearlyKeyed(stage.feeder.count(), templates));
+        } else {
+            Entry nearlyKeyed = new Entry.NearlyKeyed(stage.feeder.count(), templates);
+            hasFoundMisfit = isNearlyKeyed();
+            if (hasFoundMisfit) {
+                stage.record(nearlyKeyed);
+            }
         }
         return Optional.of(caughtUpAt);
     }
@@ -111,8 +114,15 @@ final class TableSurvey {
                 .allMatch(index -> rows.get(index) || output.isDeadLettered(index));
     }
 
-    /** Call this after an update has failed. A sink without its records may still share them with a topic. */
-    private boolean isNearlyKeyed() {
+    /** Call this after an update has failed to replace its key's row. */
+    private boolean isNearlyKeyed() throws Exception {
+        // Repeating a stored record pushes out an old row, unless the sink keeps whatever it doesn't filter.
+        int newest = output.sinkRows().length() - 1;
+        if (!hasReplacedRow && newest >= 0) {
+            storesRepetitions(Collections.nCopies(ROWS_OF_A_JOURNAL, newest));
+        }
+
+        // A table may also keep each key's first record. A sink may share the records with a topic instead.
         boolean lacksRecords = IntStream.range(0, stage.feeder.count()).anyMatch(stage.progress::awaitsOutput);
         return hasReplacedRow || (lacksRecords && hasOneRowPerKey());
     }
@@ -126,16 +136,6 @@ final class TableSurvey {
                 .boxed()
                 .collect(Collectors.groupingBy(sink.keys()::numberOf, Collectors.counting()));
         return rowsByKey.values().stream().reduce(0L, Math::max);
-    }
-
-    /** Updates one key again and again, and returns true if that pushes out its oldest row. */
-    private boolean keepsOnlyRecentRows() throws Exception {
-        int newest = output.sinkRows().length() - 1;
-        if (newest >= 0 && mostRowsOfOneKey() < ROWS_OF_A_JOURNAL) {
-            replacesRows(() -> stage.keyUpdates.feedRepetitions(
-                    Collections.nCopies(ROWS_OF_A_JOURNAL, newest), IntUnaryOperator.identity()));
-        }
-        return hasReplacedRow && !hasOneRowPerKey();
     }
 
     /**
@@ -158,9 +158,9 @@ final class TableSurvey {
         return true;
     }
 
-    private boolean storesRepetitions(List<Integer> missing) throws Exception {
-        return missing.isEmpty()
-                || replacesRows(() -> stage.keyUpdates.feedRepetitions(missing, IntUnaryOperator.identity()));
+    private boolean storesRepetitions(List<Integer> records) throws Exception {
+        return records.isEmpty()
+                || replacesRows(() -> stage.keyUpdates.feedRepetitions(records, IntUnaryOperator.identity()));
     }
 
     /** Returns true if each key ends with its newest record and no other. */
@@ -200,7 +200,8 @@ final class TableSurvey {
             if (!repeat(records, IntUnaryOperator.identity())) {
                 // A template that is known to be stored shows whether a fault has broken the application instead.
                 hasFoundMisfit = true;
-                repeat(records, index -> lastProbe);
+                byKey.putIfAbsent(sink.keys().numberOf(lastProbe), lastProbe);
+                repeat(List.copyOf(byKey.values()), index -> lastProbe);
             }
         }
     }

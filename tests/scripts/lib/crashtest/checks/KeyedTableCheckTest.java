@@ -66,6 +66,7 @@ class KeyedTableCheckTest {
         feed 1; sink; look | INCOMPLETE*no fault can be blamed*no row after ID c, from record 1 of the input file*
         feed 1; look | INCOMPLETE*key-0 still had ID b after ID c*
         feed 2; look | FAIL*
+        sink; look / feed 1; sink c; sink b; look; feed 1; sink d; look; feed 1; sink; look | FAIL*
         feed 1; look; feed 1; same-template d c; sink d; look | FAIL*
         feed 1; sink; look; feed 1; look | INCOMPLETE*no fault can be blamed*
         feed 1; look; feed 1; same-template d c; look; feed 1; same-template e b; look | FAIL*
@@ -74,6 +75,15 @@ class KeyedTableCheckTest {
         """)
     void aFaultIsBlamedOnlyForATemplateThatWasStoredWithoutOne(String script, String expected) {
         String start = "feed 1; sink a; feed 1; sink b; keyed 2; look / ";
+
+        FindingAssertions.assertLastLine(expected, RunScript.judge("sink one-key", start + script));
+    }
+
+    /** Of three templates, only the last has never been stored, and its record comes before the missing one. */
+    @ParameterizedTest
+    @CsvSource({"feed 3; sink; look, INCOMPLETE*no fault can be blamed*", "feed 3; look, FAIL*"})
+    void anUnseenEarlierRecordMayHaveDeletedTheRow(String script, String expected) {
+        String start = "feed 1; sink a; feed 1; sink b; keyed 3; look / ";
 
         FindingAssertions.assertLastLine(expected, RunScript.judge("sink one-key", start + script));
     }

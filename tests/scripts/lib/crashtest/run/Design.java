@@ -116,6 +116,7 @@ final class Design {
 
     TableShape tableShape = TableShape.PLAIN;
     boolean printsOnlyNewestRow;
+    boolean storesOnlyBeforeFaults;
 
     boolean isSink;
     boolean sinkNeedsApp;

@@ -52,7 +52,7 @@ final class SimulatedOutput {
         stored.add(record);
         if (!isInSink(record)) {
             recorder.add(record.partition, record.offset, record.record);
-        } else {
+        } else if (period == 0 || !design.storesOnlyBeforeFaults) {
             design.upsert.ifPresent(choice -> table.write(input, choice));
         }
     }

@@ -124,6 +124,14 @@ class SimulatedTableSurveyTest {
     }
 
     @Test
+    void anApplicationThatStoresNothingAfterAFaultFailsAlthoughItsLostKeysAreNew() throws Exception {
+        Design design = table(TableShape.PLAIN, 5_000, 1);
+        design.storesOnlyBeforeFaults = true;
+
+        assertVerdict("fail", design, "crash app");
+    }
+
+    @Test
     void aTableGetsTheTimeToRebuildItsRows() throws Exception {
         assertVerdict("pass", table(TableShape.REBUILT, 12, 1), "crash app;stop app");
     }

@@ -69,6 +69,25 @@ class Format implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        Optional<Checkout> checkout = Checkout.find();
+        if (checkout.isEmpty()) {
+            spec.commandLine().getErr().println("Run 'format' in a clone of kraft-lab, or in one of its directories.");
+            return CommandLine.ExitCode.USAGE;
+        }
+        return checkout.get().isWorkingDirectory()
+                ? formatInRoot()
+                : checkout.get().runInRoot(Format.class, arguments());
+    }
+
+    /** Returns the same arguments for another working directory. */
+    private List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        spec.commandLine().getParseResult().matchedOptions().forEach(option -> arguments.add(option.longestName()));
+        files.forEach(file -> arguments.add(file.toAbsolutePath().normalize().toString()));
+        return arguments;
+    }
+
+    private int formatInRoot() throws Exception {
         FormatCache cache = new FormatCache();
         try {
             formatAndAssemble(cache);
@@ -105,8 +124,34 @@ class Format implements Callable<Integer> {
         for (StandaloneScript script : scripts) {
             if (files.isEmpty() || files.stream().anyMatch(file -> isSameFile(script.file(), file))) {
                 assemble(script, cache);
+            } else if (files.stream().anyMatch(Format::isLibrarySource) && isStale(script, cache)) {
+                String message = "%s is out of date. To update it, run './jbang format' without a file.%n";
+                spec.commandLine().getErr().printf(message, script.file());
             }
         }
+    }
+
+    private static boolean isLibrarySource(Path file) {
+        return file.toAbsolutePath()
+                .normalize()
+                .startsWith(Path.of("scripts", "lib").toAbsolutePath());
+    }
+
+    private static boolean isStale(StandaloneScript script, FormatCache cache) throws Exception {
+        String current = readIfPresent(script.file());
+        String assembled = script.assemble();
+        return !cache.contains(assembled, current) && !current.equals(finish(script, assembled, cache));
+    }
+
+    private static String readIfPresent(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+
+    /** Formats and seals the text of a script. */
+    private static String finish(StandaloneScript script, String assembled, FormatCache cache) throws Exception {
+        String finished = Seal.apply(format(script.file(), assembled));
+        cache.add(assembled, finished);
+        return finished;
     }
 
     private static boolean isSameFile(Path first, Path second) {
@@ -127,14 +172,13 @@ class Format implements Callable<Integer> {
     }
 
     private void assemble(StandaloneScript script, FormatCache cache) throws Exception {
-        String current = Files.exists(script.file()) ? Files.readString(script.file()) : "";
+        String current = readIfPresent(script.file());
         String assembled = script.assemble();
         if (cache.contains(assembled, current)) {
             return;
         }
 
-        String expected = Seal.apply(format(script.file(), assembled));
-        cache.add(assembled, expected);
+        String expected = finish(script, assembled, cache);
         if (!force && !current.isEmpty() && !Seal.isIntact(current)) {
             hasKeptEdits = true;
             String message = "%s has been edited, so it isn't overwritten. Make the change in %s instead, or copy the"

@@ -98,7 +98,7 @@ public class Guess implements Callable<Integer> {
                 arguments.stream().map(Guesses::parse).toList();
         for (Map.Entry<Guesses.Question, String> guess : guesses) {
             common.emit("guess", "question", guess.getKey().toString(), "guess", guess.getValue());
-            if (!common.json && Terminal.on(common.err).isOn()) {
+            if (!common.json && (Terminal.on(common.err).isOn() || StandardStream.isNotebookCell())) {
                 common.say("%s", Guesses.confirmation(guess.getKey(), guess.getValue()));
             }
         }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c528d5a9
+// The formatter notices an edit by this checksum: 3ca858f0
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4075,7 +4075,7 @@ public class KillNode implements Callable<Integer> {
 
         protected List<String> read(String argument) {
             try {
-                byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
                 return InputParser.splitArguments(text);
             } catch (IOException e) {
@@ -4882,7 +4882,7 @@ public class KillNode implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = TextDecoder.parseProperties(Files.readAllBytes(commandConfig));
+                Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
                 return properties;
@@ -7829,9 +7829,13 @@ public class KillNode implements Callable<Integer> {
         /** Returns true if the stream is a terminal that supports cursor movement. */
         public static boolean isTerminal(PrintWriter stream) {
             // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
             boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+            return !isNotebookCell() && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+
+        /** Returns true if Jupyter runs this process, so that a person reads its output although it is a pipe. */
+        public static boolean isNotebookCell() {
+            return System.getenv("JPY_PARENT_PID") != null;
         }
 
         /** Returns true if this stream is connected to a terminal. */
@@ -7967,6 +7971,16 @@ public class KillNode implements Callable<Integer> {
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        private static final int MAX_FILE_BYTES = 16 << 20;
+
+        /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
+        public static byte[] readSmallFile(Path file) throws IOException {
+            if (Files.size(file) > MAX_FILE_BYTES) {
+                throw new IOException("the file is larger than 16 MB. Check that you specified the right file");
+            }
+            return Files.readAllBytes(file);
+        }
 
         /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
         public static Properties parseProperties(byte[] bytes) throws IOException {

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e3c67de8
+// The formatter notices an edit by this checksum: 2069d77f
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1475,6 +1475,7 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Prints the whole state for each change. A terminal shows only the news, above a view of the state. */
     static final class IsrReport extends IsrEvents implements AutoCloseable {
+        private static final int NOTEBOOK_COLUMNS = 100;
         private static final int ONCE_TABLE_LINES = 12;
 
         private final Output output;
@@ -1538,7 +1539,20 @@ public class WatchIsr implements Callable<Integer> {
                 parts.addAll(StateText.isrMoves(before, now));
                 findings.headlineText().ifPresent(headline -> parts.add(0, headline));
                 findings.unknowns().forEach(unknown -> parts.add(unknown.text()));
-                output.print(now.ts() + " " + String.join(" | ", parts));
+                printChange(now.ts() + " ", parts);
+            }
+        }
+
+        /** A log gets one line for each change, but that is too long for the reader of a notebook. */
+        private void printChange(String time, List<String> parts) {
+            if (!StandardStream.isNotebookCell()) {
+                output.print(time + String.join(" | ", parts));
+                return;
+            }
+
+            output.print(time.strip());
+            for (String part : parts) {
+                TerminalWidth.wrap("  " + part, NOTEBOOK_COLUMNS).lines().forEach(output::print);
             }
         }
 
@@ -3433,7 +3447,7 @@ public class WatchIsr implements Callable<Integer> {
 
         protected List<String> read(String argument) {
             try {
-                byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+                byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
                 String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
                 return InputParser.splitArguments(text);
             } catch (IOException e) {
@@ -4221,7 +4235,7 @@ public class WatchIsr implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = TextDecoder.parseProperties(Files.readAllBytes(commandConfig));
+                Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
                 return properties;
@@ -6421,9 +6435,13 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns true if the stream is a terminal that supports cursor movement. */
         public static boolean isTerminal(PrintWriter stream) {
             // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
             boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-            return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+            return !isNotebookCell() && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+
+        /** Returns true if Jupyter runs this process, so that a person reads its output although it is a pipe. */
+        public static boolean isNotebookCell() {
+            return System.getenv("JPY_PARENT_PID") != null;
         }
 
         /** Returns true if this stream is connected to a terminal. */
@@ -6738,6 +6756,16 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        private static final int MAX_FILE_BYTES = 16 << 20;
+
+        /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
+        public static byte[] readSmallFile(Path file) throws IOException {
+            if (Files.size(file) > MAX_FILE_BYTES) {
+                throw new IOException("the file is larger than 16 MB. Check that you specified the right file");
+            }
+            return Files.readAllBytes(file);
+        }
 
         /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
         public static Properties parseProperties(byte[] bytes) throws IOException {

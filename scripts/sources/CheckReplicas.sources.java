@@ -38,6 +38,7 @@
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java

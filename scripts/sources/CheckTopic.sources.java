@@ -50,6 +50,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java

@@ -107,6 +107,7 @@
 //SOURCES ../lib/crashtest/input/file/InputLines.java
 //SOURCES ../lib/crashtest/input/file/JsonRecords.java
 //SOURCES ../lib/crashtest/input/file/JsonValues.java
+//SOURCES ../lib/crashtest/input/file/LinePieces.java
 //SOURCES ../lib/crashtest/input/file/RecordList.java
 //SOURCES ../lib/crashtest/input/schema/RegistryServer.java
 //SOURCES ../lib/crashtest/input/schema/RegistrySetting.java

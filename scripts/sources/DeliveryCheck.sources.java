@@ -42,6 +42,7 @@
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/util/Checksum.java

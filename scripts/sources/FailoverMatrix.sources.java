@@ -12,6 +12,7 @@
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Markdown.java
+//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java

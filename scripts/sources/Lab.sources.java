@@ -36,6 +36,7 @@
 //SOURCES ../lib/cluster/runtime/FoundCluster.java
 //SOURCES ../lib/cluster/runtime/ProcessCluster.java
 //SOURCES ../lib/core/cli/Markdown.java
+//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/experiments/engine/RecordedRun.java
 //SOURCES ../lib/experiments/engine/RunReport.java

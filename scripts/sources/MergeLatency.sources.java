@@ -5,5 +5,6 @@
 //SOURCES ../lib/analysis/report/LatencyFile.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/core/cli/FormerOptions.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java

@@ -20,7 +20,7 @@
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Jvm.java
-//SOURCES ../lib/core/cli/NamedCluster.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/OutputQueue.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java

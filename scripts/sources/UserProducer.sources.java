@@ -33,7 +33,6 @@
 //SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/core/cli/ClientHints.java
-//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/kafka/Acks.java

@@ -31,7 +31,6 @@
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
-//SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java

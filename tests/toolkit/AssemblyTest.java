@@ -138,6 +138,21 @@ class AssemblyTest {
         assertTrue(error.contains(advice), error);
     }
 
+    @Test
+    void worksInAnyDirectoryOfTheCloneAndNamesAStaleScript(@TempDir Path elsewhere) throws Exception {
+        format().exits(Cli.OK);
+        write(STEP + "Greeter.java", read(STEP + "Greeter.java").replace(", world", ", reader"));
+
+        String warning = AloneTest.jbang(checkout.resolve(STEP), "format", "Greeter.java")
+                .exits(Cli.OK)
+                .err();
+        assertTrue(warning.contains(SCRIPT + " is out of date"), warning);
+
+        AloneTest.jbang(checkout.resolve("scripts"), "format", "--check", "Greet.java")
+                .exits(Cli.MISSED);
+        assertTrue(AloneTest.jbang(elsewhere, "format").exits(Cli.USAGE).err().contains("in a clone"));
+    }
+
     /** The formatter skips its slowest step unless a string needs it, and the rest of these files is in order. */
     @Test
     void aLongStringIsWrappedAndATextBlockIsIndented() throws Exception {

@@ -57,7 +57,7 @@ final class Compilation {
      * Returns the jars on the tests' class path and those for scripts/codecs and the formatter, without the jar of the
      * scripts and tests.
      */
-    private static String libraries() throws Exception {
+    static String libraries() throws Exception {
         Path testJar = Path.of(Compilation.class
                 .getProtectionDomain()
                 .getCodeSource()

@@ -3,9 +3,16 @@ package scripts.lib.core.cli;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
+import java.io.File;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.*;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.util.TextDecoder;
 
@@ -45,7 +52,7 @@ public class ArgumentExpander {
 
     protected List<String> read(String argument) {
         try {
-            byte[] bytes = Files.readAllBytes(Path.of(argument.substring(1)));
+            byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
             String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
             return InputParser.splitArguments(text);
         } catch (IOException e) {

@@ -3,11 +3,24 @@ package scripts.lib.core.cli;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
+import java.io.IOException;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.*;
+import java.time.Duration;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
 import java.util.function.*;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.*;
+import org.apache.kafka.common.config.ConfigDef;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import scripts.lib.core.connection.Clients;
@@ -208,7 +221,7 @@ public class ConnectionOptions {
     /** Kafka's config providers replace placeholders such as ${env:NAME}. */
     Properties readCommandConfig() {
         try {
-            Properties properties = TextDecoder.parseProperties(Files.readAllBytes(commandConfig));
+            Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
             properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
             properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
             return properties;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class Messages {
     private static final Map<String, Locale> LANGUAGES =
-            new TreeMap<>(Map.of("en", Locale.ROOT, "ru", new Locale("ru")));
+            new TreeMap<>(Map.of("en", Locale.ROOT, "ru", Locale.forLanguageTag("ru")));
 
     /** Matches {1|record|records}, which selects a plural form for the argument that %1$d inserts. */
     private static final Pattern PLURAL_FORMS = Pattern.compile("\\{(\\d)\\|([^}]*)}");

@@ -43,7 +43,7 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
                         cluster.describe(), command));
     }
 
-    static Optional<String> readAddresses(ConnectionOptions options) {
+    private static Optional<String> readAddresses(ConnectionOptions options) {
         if (options.commandConfig == null || options.commandConfig.equals(Path.of(""))) {
             return Optional.empty();
         }

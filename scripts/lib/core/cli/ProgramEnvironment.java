@@ -5,15 +5,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
 import scripts.lib.core.connection.LabCluster;
 
 /**
- * Prepares the processes of the user's programs. A program inherits KAFKA_COMMAND_CONFIG only if that file belongs to
- * the tested cluster. An address in the file takes precedence over KAFKA_BOOTSTRAP, so the program would otherwise
- * write to a cluster that the run ignores, or send that cluster's credentials to the tested one.
+ * Prepares the processes of the user's programs. A program inherits KAFKA_COMMAND_CONFIG unless that file belongs to
+ * another cluster. An address in the file takes precedence over KAFKA_BOOTSTRAP, so the program would otherwise write
+ * to a cluster that the run ignores, or send that cluster's credentials to the tested one.
  */
 public final class ProgramEnvironment {
     private static final String CLIENT_FILE_VARIABLE = "KAFKA_COMMAND_CONFIG";
+    private static final String LIBRDKAFKA_ADDRESSES = "metadata.broker.list";
+    private static final String PROTOCOL = "security.protocol";
+
+    /** A setting may have a client's prefix, as in "producer.sasl.jaas.config". */
+    private static final Pattern SECURITY_SETTING = Pattern.compile("(.*\\.)?(sasl|ssl)\\..*");
 
     private ProgramEnvironment() {}
 
@@ -27,33 +34,46 @@ public final class ProgramEnvironment {
     /** Prepares a process for the cluster of this connection, whose address must already be resolved. */
     public static ProcessBuilder forCluster(List<String> command, Session connection) {
         String file = System.getenv().getOrDefault(CLIENT_FILE_VARIABLE, "");
-        boolean keepsFile = !file.isEmpty() && belongsTo(connection, Path.of(file));
-        Path used = connection.clientFile().orElse(null);
-        if (!keepsFile && !file.isEmpty() && used != null && isSameFile(used, Path.of(file))) {
-            connection.sayOnce("Warning: your program doesn't get " + CLIENT_FILE_VARIABLE
-                    + ", because this run doesn't use the addresses in that file.");
+        Optional<String> objection = file.isEmpty() ? Optional.empty() : findObjection(connection, Path.of(file));
+        if (objection.isEmpty()) {
+            return new ProcessBuilder(command);
         }
-        return keepsFile ? new ProcessBuilder(command) : withoutClientFile(command);
+
+        connection.sayOnce(
+                "Warning: your program doesn't get " + CLIENT_FILE_VARIABLE + ", because " + objection.get() + ".");
+        return withoutClientFile(command);
     }
 
-    /** A file without an address belongs to the cluster only if the run's own clients use it. */
-    private static boolean belongsTo(Session tested, Path file) {
+    private static Optional<String> findObjection(Session tested, Path file) {
+        ConnectionOptions reader = new Cli.Common().options;
+        reader.commandConfig = file;
+        Properties settings;
+        try {
+            settings = reader.readCommandConfig();
+        } catch (Cli.Exit unreadable) {
+            return Optional.of("that file can't be read, and may name another cluster");
+        }
+
         boolean isUsed =
                 tested.clientFile().filter(used -> isSameFile(used, file)).isPresent();
-        Optional<String> named = readAddresses(file);
-        if (named.isEmpty()) {
-            return isUsed;
+        String named = settings.getProperty("bootstrap.servers", settings.getProperty(LIBRDKAFKA_ADDRESSES));
+        if (named == null) {
+            return Optional.of("this run doesn't use the security settings in that file")
+                    .filter(reason -> !isUsed && hasOtherSecurity(settings, tested.client()));
         }
 
         // With --bootstrap-server, the user may have chosen only some of the brokers in the file.
-        return LabCluster.leadsTo(tested.addresses(), named.get())
-                || (isUsed && LabCluster.leadsTo(named.get(), tested.addresses()));
+        boolean isSameCluster = LabCluster.leadsTo(tested.addresses(), named)
+                || (isUsed && LabCluster.leadsTo(named, tested.addresses()));
+        return isSameCluster ? Optional.empty() : Optional.of("this run doesn't use the addresses in that file");
     }
 
-    private static Optional<String> readAddresses(Path file) {
-        ConnectionOptions reader = new Cli.Common().options;
-        reader.commandConfig = file;
-        return NamedCluster.readAddresses(reader);
+    private static boolean hasOtherSecurity(Properties file, Properties used) {
+        String protocol = used.getProperty(PROTOCOL, "PLAINTEXT");
+        return !file.getProperty(PROTOCOL, protocol).strip().equalsIgnoreCase(protocol)
+                || file.stringPropertyNames().stream()
+                        .filter(name -> SECURITY_SETTING.matcher(name).matches())
+                        .anyMatch(name -> !file.get(name).equals(used.get(name)));
     }
 
     private static boolean isSameFile(Path first, Path second) {

@@ -1,12 +1,19 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.*;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.util.*;
+import java.util.List;
 import java.util.function.*;
+import java.util.function.BooleanSupplier;
 
 /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
 public final class StandardStream extends PrintWriter implements BooleanSupplier {
@@ -26,9 +33,13 @@ public final class StandardStream extends PrintWriter implements BooleanSupplier
     /** Returns true if the stream is a terminal that supports cursor movement. */
     public static boolean isTerminal(PrintWriter stream) {
         // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
-        boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
         boolean isDumb = List.of("", "dumb").contains(System.getenv().getOrDefault("TERM", ""));
-        return !isNotebookCell && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+        return !isNotebookCell() && !isDumb && stream instanceof BooleanSupplier tty && tty.getAsBoolean();
+    }
+
+    /** Returns true if Jupyter runs this process, so that a person reads its output although it is a pipe. */
+    public static boolean isNotebookCell() {
+        return System.getenv("JPY_PARENT_PID") != null;
     }
 
     /** Returns true if this stream is connected to a terminal. */

@@ -31,9 +31,6 @@ import java.util.zip.GZIPInputStream;
  * callers open a pipe more than once.
  */
 public final class TextFile {
-    /** Every line that kraft-lab writes is far shorter, so a longer line indicates the wrong kind of file. */
-    public static final int MAX_LINE_BYTES = 16 << 20;
-
     // A stream's first bytes are decoded as Latin-1, so each character in these signatures represents one byte.
     private static final int SIGNATURE_BYTES = 3;
     private static final String UTF_8_BOM = "\u00ef\u00bb\u00bf";
@@ -50,9 +47,17 @@ public final class TextFile {
 
     /** Opens a file or a pipe, and returns its content as UTF-8. */
     public static InputStream open(File file) throws IOException {
-        InputStream in =
-                file.isFile() ? new FileInputStream(file) : pipeFor(file).open();
-        return new LineLimitStream(Cli.printable(file), toUtf8(in));
+        return limitLines(file, openWithoutLimit(file));
+    }
+
+    /** Returns the same bytes, but throws {@link Cli.Exit} instead of returning a line of more than 16 MB. */
+    public static InputStream limitLines(Object file, InputStream content) {
+        return new LineLimitStream(Cli.printable(file), content);
+    }
+
+    /** Like {@link #open}, for a caller that never keeps a whole line. */
+    public static InputStream openWithoutLimit(File file) throws IOException {
+        return toUtf8(file.isFile() ? new FileInputStream(file) : pipeFor(file).open());
     }
 
     /** Returns the content of a stream as UTF-8. */
@@ -233,37 +238,6 @@ public final class TextFile {
                 bytes = UTF_8.encode(chars.flip());
             }
             return true;
-        }
-    }
-
-    /** Rejects an overlong line. Input without line breaks could otherwise exhaust the heap or be read forever. */
-    private static final class LineLimitStream extends FilterInputStream {
-        private final String name;
-        private long currentLineBytes;
-
-        LineLimitStream(String name, InputStream in) {
-            super(in);
-            this.name = name;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            // Only an unfinished line is measured, so a read must end where its line becomes too long.
-            int count = super.read(buffer, offset, (int) Math.min(length, MAX_LINE_BYTES + 1 - currentLineBytes));
-
-            int lastIndex = offset + count - 1;
-            int newlineIndex = lastIndex;
-            while (newlineIndex >= offset && buffer[newlineIndex] != '\n') {
-                newlineIndex--;
-            }
-            boolean hasNewline = newlineIndex >= offset;
-            currentLineBytes = hasNewline ? lastIndex - newlineIndex : currentLineBytes + count;
-
-            if (currentLineBytes > MAX_LINE_BYTES) {
-                String problem = name + " contains a line that is longer than 16 MB.";
-                throw new Cli.Exit(Cli.USAGE, problem + " Check that you specified the right file.");
-            }
-            return count;
         }
     }
 }

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -19,7 +21,17 @@ public final class TextDecoder {
     /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
     private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
+    private static final int MAX_FILE_BYTES = 16 << 20;
+
     private TextDecoder() {}
+
+    /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
+    public static byte[] readSmallFile(Path file) throws IOException {
+        if (Files.size(file) > MAX_FILE_BYTES) {
+            throw new IOException("the file is larger than 16 MB. Check that you specified the right file");
+        }
+        return Files.readAllBytes(file);
+    }
 
     /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
     public static Properties parseProperties(byte[] bytes) throws IOException {

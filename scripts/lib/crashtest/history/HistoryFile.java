@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.Closeable;
-import java.io.FileReader;
 import java.io.FileWriter;
 import java.io.IOException;
 import java.io.Writer;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.TextDecoder;
 
@@ -153,7 +153,7 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     /** Ignores a last line that is cut off, because a killed run leaves one. */
     private static void replay(Path file, long length, EntryCodec codec, Consumer<Entry> visitor) {
         long lineNumber = 0;
-        try (BufferedReader lines = new BufferedReader(new FileReader(file.toFile(), UTF_8))) {
+        try (BufferedReader lines = TextFile.newReader(TextFile.limitLines(file, Files.newInputStream(file)))) {
             long position = 0;
             String line = lines.readLine();
             while (line != null && position < length) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import scripts.lib.core.cli.Output;
+import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.kafka.AffectedPartition;
@@ -14,6 +15,7 @@ import scripts.lib.core.util.Phrases;
 
 /** Prints the whole state for each change. A terminal shows only the news, above a view of the state. */
 final class IsrReport extends IsrEvents implements AutoCloseable {
+    private static final int NOTEBOOK_COLUMNS = 100;
     private static final int ONCE_TABLE_LINES = 12;
 
     private final Output output;
@@ -74,7 +76,20 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
             parts.addAll(StateText.isrMoves(before, now));
             findings.headlineText().ifPresent(headline -> parts.add(0, headline));
             findings.unknowns().forEach(unknown -> parts.add(unknown.text()));
-            output.print(now.ts() + " " + String.join(" | ", parts));
+            printChange(now.ts() + " ", parts);
+        }
+    }
+
+    /** A log gets one line for each change, but that is too long for the reader of a notebook. */
+    private void printChange(String time, List<String> parts) {
+        if (!StandardStream.isNotebookCell()) {
+            output.print(time + String.join(" | ", parts));
+            return;
+        }
+
+        output.print(time.strip());
+        for (String part : parts) {
+            TerminalWidth.wrap("  " + part, NOTEBOOK_COLUMNS).lines().forEach(output::print);
         }
     }
 

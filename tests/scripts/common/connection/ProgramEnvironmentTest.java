@@ -30,13 +30,19 @@ class ProgramEnvironmentTest {
     @CsvSource(delimiter = '|', textBlock = """
         bootstrap.servers=localhost:1            | -b TESTED                                | false
         bootstrap.servers=localhost:1            | --command-config OTHER_FILE              | false
-        client.id=no-address                     | --command-config OTHER_FILE              | false
+        metadata.broker.list=localhost:1         | --command-config OTHER_FILE              | false
+        client.id=no-address                     | --command-config OTHER_FILE              | true
+        security.protocol=plaintext              | --command-config OTHER_FILE              | true
+        security.protocol=SSL                    | --command-config OTHER_FILE              | false
+        ssl.key.password=for-another-cluster     | --command-config OTHER_FILE              | false
+        ssl.key.password=for-the-tested-cluster  | -b TESTED                                | true
         client.id=no-address                     | -b TESTED                                | true
         bootstrap.servers=TESTED                 | --timeout 1m                             | true
         bootstrap.servers=TESTED                 | --command-config OTHER_FILE              | true
         bootstrap.servers=TESTED,127.0.0.2:1     | -b TESTED                                | true
         """)
-    void theWitnessPassesOnOnlyAFileForItsCluster(String content, String options, boolean isPassedOn) throws Exception {
+    void theWitnessWithholdsOnlyAFileForAnotherCluster(String content, String options, boolean isPassedOn)
+            throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             Path file = Files.writeString(directory.resolve("variable"), content.replace("TESTED", brokers.address()));
             Path otherFile = Files.writeString(directory.resolve("option"), "bootstrap.servers=" + brokers.address());
@@ -52,6 +58,7 @@ class ProgramEnvironmentTest {
 
             String expected = "[" + (isPassedOn ? file : "unset") + "] localhost:";
             assertTrue(witness.text().contains(expected), witness.text());
+            assertEquals(!isPassedOn, witness.text().contains("doesn't get KAFKA_COMMAND_CONFIG"), witness.text());
         }
     }
 

@@ -54,7 +54,10 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
 
     private static Format findFormat(RecordList records) {
         List<String> sample = InputLines.sample(records);
-        if (ConsoleDump.isDump(sample)) {
+
+        // JSON may contain tabs, and the beginning of a line can't be shown to be valid JSON.
+        boolean isLongJson = startsLikeJson(sample) && InputLines.isCutOff(sample.get(0));
+        if (!isLongJson && ConsoleDump.isDump(sample)) {
             return Format.CONSOLE_DUMP;
         }
 

@@ -1,12 +1,10 @@
 package scripts.lib.crashtest.input.file;
 
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
@@ -15,6 +13,10 @@ final class InputLines implements AutoCloseable {
     /** The escapes and the metadata of a dump take more room than its records. */
     private static final int MAX_FILE_CHARACTERS = 3 * RecordList.MAX_TOTAL_BYTES;
 
+    /** Only JSON can have a longer line, because it can have several records in one. */
+    private static final int MAX_LINE_CHARACTERS = 3 * RecordList.MAX_RECORD_BYTES;
+
+    private static final int PIECE_CHARACTERS = 1 << 16;
     private static final int MAX_BLANK_LINES = 50 * RecordList.MAX_RECORDS;
     private static final int SAMPLED_CHARACTERS = 8_000_000;
 
@@ -26,7 +28,7 @@ final class InputLines implements AutoCloseable {
 
     private final Matcher toolMessage = TOOL_MESSAGE.matcher("");
     private final RecordList records;
-    private final BufferedReader reader;
+    private final LinePieces reader;
     private int number;
     private int blankLines;
     private long characters;
@@ -34,17 +36,33 @@ final class InputLines implements AutoCloseable {
     InputLines(RecordList records) {
         this.records = records;
         try {
-            reader = TextFile.newReader(records.file.toFile());
+            reader = new LinePieces(TextFile.newReader(TextFile.openWithoutLimit(records.file.toFile())));
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
     /** Returns null at the end. A line without a record is returned empty, so that the others keep their numbers. */
-    String next() {
+    private String next() {
+        String line = nextPiece(MAX_LINE_CHARACTERS);
+        if (!reader.hasEndedLine()) {
+            throw records.recordTooLarge(number);
+        }
+        return line;
+    }
+
+    /** Returns the next line or a piece of it, after the line break that precedes it. Returns null at the end. */
+    String nextPiece() {
+        boolean followsBreak = number > 0 && reader.hasEndedLine();
+        String piece = nextPiece(PIECE_CHARACTERS);
+        return followsBreak && piece != null ? "\n" + piece : piece;
+    }
+
+    private String nextPiece(int maxCharacters) {
+        boolean startsLine = reader.hasEndedLine();
         String text;
         try {
-            text = reader.readLine();
+            text = reader.next(maxCharacters);
         } catch (IOException e) {
             throw unreadable(e);
         }
@@ -52,16 +70,18 @@ final class InputLines implements AutoCloseable {
             return null;
         }
 
-        number++;
+        boolean isWholeLine = startsLine && reader.hasEndedLine();
+        number += startsLine ? 1 : 0;
         characters += text.length() + 1;
-        blankLines += text.isBlank() ? 1 : 0;
+        blankLines += isWholeLine && text.isBlank() ? 1 : 0;
         if (characters > MAX_FILE_CHARACTERS || blankLines > MAX_BLANK_LINES) {
             throw records.tooLarge(number);
         }
 
         // Concatenated files have a byte order mark in the middle.
-        String line = TextFile.requireUtf8(records.file, text.startsWith("\ufeff") ? text.substring(1) : text);
-        return line.isBlank() || toolMessage.reset(line).matches() ? "" : line;
+        boolean hasMark = startsLine && text.startsWith("\ufeff");
+        String line = TextFile.requireUtf8(records.file, hasMark ? text.substring(1) : text);
+        return isWholeLine && (line.isBlank() || toolMessage.reset(line).matches()) ? "" : line;
     }
 
     /** Returns the next line that isn't empty, or null at the end. */
@@ -73,16 +93,28 @@ final class InputLines implements AutoCloseable {
         return line;
     }
 
-    /** Returns the first lines that aren't empty. They are enough to recognize a format. */
+    /** Returns the first lines that aren't empty, of which the last may be cut off. They show the format. */
     static List<String> sample(RecordList records) {
+        List<String> sample = new ArrayList<>();
         try (InputLines lines = new InputLines(records)) {
-            return Stream.iterate(
-                            lines.nextFilled(),
-                            Objects::nonNull,
-                            previous -> lines.characters < SAMPLED_CHARACTERS ? lines.nextFilled() : null)
-                    .limit(RecordList.MAX_RECORDS)
-                    .toList();
+            while (lines.characters < SAMPLED_CHARACTERS
+                    && sample.size() < RecordList.MAX_RECORDS
+                    && lines.reader.hasEndedLine()) {
+                String line = lines.nextPiece(MAX_LINE_CHARACTERS);
+                if (line == null) {
+                    break;
+                }
+                if (!line.isEmpty()) {
+                    sample.add(line);
+                }
+            }
         }
+        return sample;
+    }
+
+    /** Returns true for a sampled line that is too long for any format but JSON. */
+    static boolean isCutOff(String line) {
+        return line.length() > MAX_LINE_CHARACTERS;
     }
 
     /** Returns the number of the line that was read last. */

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.function.ObjIntConsumer;
-import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.util.JsonText;
 
 /**
@@ -14,6 +13,9 @@ import scripts.lib.core.util.JsonText;
  * parser reads through this class, which replaces the placeholders and remembers the current value's original text.
  */
 final class JsonValues extends Reader {
+    /** Even a record whose every byte is escaped takes less room. */
+    private static final int MAX_VALUE_CHARACTERS = 7 * RecordList.MAX_RECORD_BYTES;
+
     private final RecordList records;
     private final InputLines lines;
 
@@ -120,11 +122,11 @@ final class JsonValues extends Reader {
     @Override
     public int read(char[] buffer, int offset, int length) {
         if (column == line.length()) {
-            String next = lines.next();
+            String next = lines.nextPiece();
             if (next == null) {
                 return -1;
             }
-            line = lines.number() == 1 ? next : "\n" + next;
+            line = next;
             parsedLine = withNumbers(line);
             column = 0;
             if (line.isEmpty()) {
@@ -134,7 +136,7 @@ final class JsonValues extends Reader {
 
         recent.delete(0, (int) (neededOffset - recentOffset));
         recentOffset = neededOffset;
-        if (recent.length() > TextFile.MAX_LINE_BYTES) {
+        if (recent.length() > MAX_VALUE_CHARACTERS) {
             throw records.recordTooLarge(startLine);
         }
 

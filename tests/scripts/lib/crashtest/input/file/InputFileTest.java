@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +164,22 @@ class InputFileTest {
 
     /** The invalid text at the end of each file would cause another error if it were read. */
     @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(strings = {",", ",\t", ",\r\n"})
+    void theLayoutOfALargeArrayDoesNotMatter(String separator) throws IOException {
+        // The lengths differ, so that the pieces of a line end at every position of an event.
+        List<String> events = IntStream.range(0, 17_000)
+                .mapToObj(
+                        number -> "{\"text\":\"" + "x".repeat(990 + number % 23) + "\"" + ",\"n\":{id}".repeat(9) + "}")
+                .toList();
+
+        InputFile file = read("[" + String.join(separator, events) + "]");
+
+        assertTrue(events.equals(file.records().stream()
+                .map(record -> new String(record.value(), UTF_8))
+                .toList()));
+    }
+
     @Test
     void stopsReadingAtALimit() {
         int count = 2 * RecordList.MAX_RECORDS;

@@ -1,0 +1,32 @@
+package toolkit;
+
+/** JBang compiles a script with the user's JDK, which prints a note about any API that it has deprecated. */
+@Tag("slow")
+@Tag("processes")
+class NewestJdkTest {
+    @Test
+    void theScriptsCompileWithoutARemark(@TempDir Path directory) throws Exception {
+        List<String> sources;
+        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("scripts"))) {
+            sources = files.filter(file -> file.toString().endsWith(".java"))
+                    .map(file -> Repository.ROOT.relativize(file).toString())
+                    .toList();
+        }
+        Path list = Files.write(directory.resolve("sources"), sources);
+
+        TestCluster.Run javac = AloneTest.run(
+                Repository.ROOT,
+                Jdks.newest().resolve("bin/javac").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-encoding",
+                "UTF-8",
+                "-proc:none",
+                "-Xlint:deprecation,removal",
+                "--class-path=" + Compilation.libraries(),
+                "-d",
+                directory.toString(),
+                "@" + list);
+
+        assertEquals("", javac.exits(0).out() + javac.err());
+    }
+}

@@ -33,7 +33,9 @@ import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.UncheckedTrafficWriter;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.checks.JUnitOption;
@@ -136,7 +138,7 @@ public class CheckDelivery implements Callable<Integer> {
     private int runAndPrint(Callable<List<Verdict<?>>> check) throws Exception {
         List<Verdict<?>> verdicts = junit.run("check-delivery", check);
         output.printAll(common, verdicts);
-        return Verdict.exitCode(verdicts);
+        return VerdictRule.of(verdicts).exitCode();
     }
 
     /** Compares what a program's log says to be stored with the topics. */
@@ -166,7 +168,7 @@ public class CheckDelivery implements Callable<Integer> {
                     ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter()));
         }
 
-        List<String> unchecked = ResultWriter.emit(UncheckedTraffic.find(files()), Diagnosis.ENGLISH, common);
+        List<String> unchecked = UncheckedTrafficWriter.emit(UncheckedTraffic.find(files()), Diagnosis.ENGLISH, common);
         output.addUnchecked(unchecked);
         try {
             return DeliveryCheck.checkClients(ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter());

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.stored.ResultWriter;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.checks.JUnitOption;
@@ -71,7 +71,7 @@ public class CheckProcessing implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return Verdict.exitCode(junit.run("check-processing", this::check));
+        return VerdictRule.of(junit.run("check-processing", this::check)).exitCode();
     }
 
     private List<ProcessingVerdict> check() throws Exception {

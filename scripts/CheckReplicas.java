@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
-import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.checks.JUnitOption;
@@ -89,7 +89,7 @@ public class CheckReplicas implements Callable<Integer> {
 
     private ReplicaVerdict compare(ReplicaCheck check) throws Exception {
         ReplicaVerdict verdict = check.compareAll();
-        ResultWriter.emit(verdict, common);
+        ReplicaResultWriter.emit(verdict, common);
         return verdict;
     }
 }

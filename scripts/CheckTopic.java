@@ -23,7 +23,7 @@ import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.topic.TopicContents;
 import scripts.lib.checks.topic.TopicVerdict;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.StandardStream;
@@ -104,7 +104,7 @@ public class CheckTopic implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         junit.expect(() -> TopicVerdict.questions("check-topic", topics));
-        return Verdict.exitCode(junit.run("check-topic", this::check));
+        return VerdictRule.of(junit.run("check-topic", this::check)).exitCode();
     }
 
     private List<TopicVerdict> check() throws Exception {

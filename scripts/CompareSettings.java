@@ -116,7 +116,7 @@ public class CompareSettings implements Callable<Integer> {
             description = "The target rate in records per second, or -1 for no limit (default: ${DEFAULT-VALUE}).")
     double throughput;
 
-    @Mixin(name = "Load")
+    @Mixin
     LoadOptions load = new LoadOptions();
 
     @Mixin

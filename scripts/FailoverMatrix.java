@@ -120,7 +120,7 @@ public class FailoverMatrix implements Callable<Integer> {
     @Mixin
     public Cli.Common common = new Cli.Common();
 
-    @Mixin(name = AccessOptions.HEADING)
+    @Mixin
     AccessOptions accessOptions = new AccessOptions();
 
     private MatrixCluster cluster;

@@ -121,7 +121,7 @@ public class FindMaxRate implements Callable<Integer> {
             description = "Stop searching after this long (default: 90 times the --step duration).")
     Duration maxDuration;
 
-    @Mixin(name = "Load")
+    @Mixin
     LoadOptions load = new LoadOptions();
 
     @Mixin

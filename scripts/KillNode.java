@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3ca858f0
+// The formatter notices an edit by this checksum: 210d9008
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -37,10 +37,15 @@ import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import com.google.common.hash.Hashing;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.channels.*;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.nio.file.attribute.*;
 import java.time.*;
@@ -52,8 +57,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.stream.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
@@ -151,7 +155,7 @@ public class KillNode implements Callable<Integer> {
                     + " offline, or the impact is unknown.")
     boolean force;
 
-    @Mixin(name = AccessOptions.HEADING)
+    @Mixin
     AccessOptions accessOptions = new AccessOptions();
 
     @Mixin
@@ -1567,11 +1571,6 @@ public class KillNode implements Callable<Integer> {
         private static final int GROUP_WRITE = 0020;
         private static final int OTHERS_WRITE = 0002;
 
-        // These are positions in /proc/PID/stat, counted from the field after the name of the process.
-        private static final int STAT_STATE = 0;
-        private static final int STAT_THREADS = 17;
-        private static final int STAT_START_TICKS = 19;
-
         private final Path directory;
         final Map<String, Object> fields;
 
@@ -1586,7 +1585,7 @@ public class KillNode implements Callable<Integer> {
 
         void signal(String... signals) throws IOException {
             for (String signal : signals) {
-                Optional<ProcessHandle> process = find();
+                Optional<ProcessHandle> process = RecordedProcess.find(fields);
                 if (process.isPresent()) {
                     OperatingSystem.signal(process.get(), signal);
                 }
@@ -1607,7 +1606,7 @@ public class KillNode implements Callable<Integer> {
                     OperatingSystem.ignoringTerminalSignals(command), new File((String) fields.get("log")));
             fields.put("pid", process.pid());
             fields.put("started", Instant.now().toString());
-            fields.putAll(identity(process.toHandle()));
+            fields.putAll(RecordedProcess.identity(process.toHandle()));
             Utils.delete(directory.resolve("power-cut").toFile());
         }
 
@@ -1618,7 +1617,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         Target.State state() {
-            if (find().isEmpty()) {
+            if (RecordedProcess.find(fields).isEmpty()) {
                 return Target.State.DOWN;
             }
             if (fields.get("fault") instanceof Map<?, ?> fault) {
@@ -1649,44 +1648,6 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** The process ID alone isn't enough, because another process may have reused it. */
-        private Optional<ProcessHandle> find() {
-            return ProcessHandle.of(((Number) fields.get("pid")).longValue()).filter(process -> {
-                Map<String, Object> identity = identity(process);
-                if (!identity.isEmpty() && fields.entrySet().containsAll(identity.entrySet())) {
-                    return true;
-                }
-
-                // An earlier release didn't record the ticks, but the command names the node's directory.
-                String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
-                String command = String.valueOf(fields.get("command"));
-                return fields.get("startTicks") == null && command.endsWith(", " + arguments + "]");
-            });
-        }
-
-        /**
-         * Returns the boot ID and the start time in ticks, which a clock change doesn't affect. Without /proc, it
-         * returns the start time that the kernel recorded. The map is empty if the process has exited or can't be
-         * inspected.
-         */
-        private static Map<String, Object> identity(ProcessHandle process) {
-            try {
-                // The name of the process is in parentheses, and may contain spaces.
-                String line = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-                String[] stat = line.substring(line.lastIndexOf(')') + 2).split(" ");
-
-                // A killed node is a zombie until it is reaped, but it holds its ports until its last thread has ended.
-                if (stat[STAT_STATE].equals("Z") && stat[STAT_THREADS].equals("1")) {
-                    return Map.of();
-                }
-                String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-                return Map.of("startTicks", JSON.std.anyFrom(stat[STAT_START_TICKS]), "bootId", bootId.strip());
-            } catch (IOException notLinux) {
-                Optional<Instant> started = process.info().startInstant();
-                return started.isPresent() ? Map.of("started", started.get().toString()) : Map.of();
-            }
-        }
-
         /** The file names a command to run and a process to signal, so other users must be unable to change it. */
         private void requirePrivate(Path path) throws IOException {
             if (WindowsAcl.governs(path)) {
@@ -1701,8 +1662,7 @@ public class KillNode implements Callable<Integer> {
             int mode = (int) file.get("mode");
 
             // In a directory that kraft-lab has marked, the group's write access comes from the umask, and is removed.
-            boolean isMarked = directory.toFile().list((parent, name) -> name.startsWith(".kraft-lab")).length > 0;
-            int forbidden = isMarked ? OTHERS_WRITE : OTHERS_WRITE | GROUP_WRITE;
+            int forbidden = OwnFiles.isNode(directory) ? OTHERS_WRITE : OTHERS_WRITE | GROUP_WRITE;
             if ((boolean) file.get("isSymbolicLink") || !file.get("uid").equals(user) || (mode & forbidden) != 0) {
                 String rules = "must not be writable by other users, and must not be a symbolic link.";
                 throw new Exit(REFUSED, path + " must be owned by you, " + rules);
@@ -2561,8 +2521,8 @@ public class KillNode implements Callable<Integer> {
 
     /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
     public static class AccessOptions {
-        public static final String HEADING = "Access to the nodes";
 
+        @HelpLayout.Group("Access to the nodes")
         @Option(
                 names = "--runtime",
                 paramLabel = "auto|embedded|docker|external",
@@ -4715,6 +4675,7 @@ public class KillNode implements Callable<Integer> {
 
         public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -4730,6 +4691,8 @@ public class KillNode implements Callable<Integer> {
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
+        // A command that starts its own cluster removes the options above, together with their group.
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(
                 names = "--timeout",
                 paramLabel = "DURATION",
@@ -5401,6 +5364,16 @@ public class KillNode implements Callable<Integer> {
      * min.insync.replicas at their dots.
      */
     public static class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /**
+         * Starts a group of options. It continues until the next group in the same class. Equal titles are merged. An
+         * {@code @ArgGroup} would also print a heading, but it forgets the group's earlier options if the user repeats
+         * one.
+         */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
         static final String COMMON_GROUP = "Common options";
 
         private static final String DEFAULT_GROUP = "Options";
@@ -5475,8 +5448,9 @@ public class KillNode implements Callable<Integer> {
                 }
             }
 
+            Map<Class<?>, String> titles = new HashMap<>();
             for (var option : command.options()) {
-                String title = mixinTitle(command, option).orElseGet(() -> titleOf(option));
+                String title = titleOf(option, titles);
                 if (!option.hidden()) {
                     rows.merge(title, row(label(option), option.description()), String::concat);
                 }
@@ -5487,30 +5461,19 @@ public class KillNode implements Callable<Integer> {
             return rows;
         }
 
-        /**
-         * Returns the group of an option that no mixin has put into one. This is called in the order of the options.
-         */
-        String titleOf(CommandLine.Model.OptionSpec option) {
-            return option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
-        }
-
-        /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
-         * silently forgets the group's earlier options if the user repeats one.
-         */
-        private static Optional<String> mixinTitle(
-                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
-            for (var mixin : command.mixins().entrySet()) {
-                if (mixin.getValue().options().contains(option)) {
-                    Optional<String> own =
-                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
-                    Object options = mixin.getValue().userObject();
-                    return options instanceof Output || options instanceof ConnectionOptions
-                            ? Optional.of(COMMON_GROUP)
-                            : mixinTitle(mixin.getValue(), option).or(() -> own);
-                }
+        /** Call this in the order of the options, with a map that remembers the current group of each class. */
+        private static String titleOf(CommandLine.Model.OptionSpec option, Map<Class<?>, String> titles) {
+            String fallback = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
+            if (!(option.userObject() instanceof Member member && member instanceof AnnotatedElement element)) {
+                return fallback;
             }
-            return Optional.empty();
+
+            if (element.isAnnotationPresent(Group.class)) {
+                titles.put(
+                        member.getDeclaringClass(),
+                        element.getAnnotation(Group.class).value());
+            }
+            return titles.getOrDefault(member.getDeclaringClass(), fallback);
         }
 
         private static String label(CommandLine.Model.OptionSpec option) {
@@ -6499,7 +6462,7 @@ public class KillNode implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.6.0";
+        public static final String VERSION = "0.7.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
@@ -6512,6 +6475,7 @@ public class KillNode implements Callable<Integer> {
          */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 
@@ -6653,6 +6617,42 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException | UnsupportedOperationException e) {
                 return OptionalInt.empty();
             }
+        }
+    }
+
+    /**
+     * Files and folders of kraft-lab: folders are created for this user alone and marked, files are replaced as a whole
+     * and never through a link, and what others can write is not trusted.
+     */
+    public static class OwnFiles {
+        private static final String MARKER = ".kraft-lab";
+        private static final String LINE = "This folder is of kraft-lab: ";
+        /** What the mark of a node's folder says. */
+        public static final String NODE = "a node";
+
+        public static boolean isMarked(Path folder, String what) {
+            return isOurs(folder.resolve(MARKER), LINE + what + ", ");
+        }
+
+        /** Returns whether a file begins as ours do, or is empty, as a crash of the machine may leave one. */
+        public static boolean isOurs(Path file, String beginning) {
+            return begins(file, beginning) || begins(file, "") && file.toFile().length() == 0;
+        }
+
+        /** Returns whether it is a regular file, not a link to one, that begins so. */
+        public static boolean begins(Path file, String beginning) {
+            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) return false;
+            byte[] wanted = beginning.getBytes(StandardCharsets.UTF_8);
+            try (InputStream in = Files.newInputStream(file)) {
+                return Arrays.equals(wanted, in.readNBytes(wanted.length));
+            } catch (IOException unreadable) {
+                return false;
+            }
+        }
+
+        /** Returns whether a folder is marked as a node's, by this release or an earlier one. */
+        public static boolean isNode(Path folder) {
+            return isMarked(folder, NODE) || begins(folder.resolve(".kraft-lab-node"), "A node of kraft-lab;");
         }
     }
 
@@ -6821,6 +6821,56 @@ public class KillNode implements Callable<Integer> {
         public static DescribeQuorumRequest.Builder request() {
             return new DescribeQuorumRequest.Builder(
                     DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
+        }
+    }
+
+    /** Decides whether a process is still the one that a node.json describes, and may therefore get its signals. */
+    public static final class RecordedProcess {
+        // These are positions in /proc/PID/stat, counted from the field after the name of the process.
+        private static final int STAT_STATE = 0;
+        private static final int STAT_THREADS = 17;
+        private static final int STAT_START_TICKS = 19;
+
+        /** The process ID alone isn't enough, because another process may have reused it. */
+        public static Optional<ProcessHandle> find(Map<String, Object> fields) {
+            if (!(fields.get("pid") instanceof Number pid)) {
+                return Optional.empty();
+            }
+
+            return ProcessHandle.of(pid.longValue()).filter(process -> {
+                Map<String, Object> identity = identity(process);
+                if (!identity.isEmpty() && fields.entrySet().containsAll(identity.entrySet())) {
+                    return true;
+                }
+
+                // An earlier release didn't record the ticks, but the command names the node's directory.
+                String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
+                String command = String.valueOf(fields.get("command"));
+                return fields.get("startTicks") == null && command.endsWith(", " + arguments + "]");
+            });
+        }
+
+        /**
+         * Returns the boot ID and the start time in ticks, which a clock change doesn't affect. Without /proc, it
+         * returns the start time that the kernel recorded. The map is empty if the process has exited or can't be
+         * inspected.
+         */
+        public static Map<String, Object> identity(ProcessHandle process) {
+            try {
+                // The name of the process is in parentheses, and may contain spaces.
+                String line = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
+                String[] stat = line.substring(line.lastIndexOf(')') + 2).split(" ");
+
+                // A killed node is a zombie until it is reaped, but it holds its ports until its last thread has ended.
+                if (stat[STAT_STATE].equals("Z") && stat[STAT_THREADS].equals("1")) {
+                    return Map.of();
+                }
+                String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
+                return Map.of("startTicks", JSON.std.anyFrom(stat[STAT_START_TICKS]), "bootId", bootId.strip());
+            } catch (IOException notLinux) {
+                Optional<Instant> started = process.info().startInstant();
+                return started.isPresent() ? Map.of("started", started.get().toString()) : Map.of();
+            }
         }
     }
 

@@ -41,7 +41,7 @@ public class Nodes implements Callable<Integer> {
     @Mixin
     Cli.Common common = new Cli.Common();
 
-    @Mixin(name = AccessOptions.HEADING)
+    @Mixin
     AccessOptions accessOptions = new AccessOptions();
 
     public static void main(String... args) {

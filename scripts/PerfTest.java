@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 9c836446
+// The formatter notices an edit by this checksum: 6429f6ce
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -24,7 +24,11 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.management.*;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -128,10 +132,10 @@ public class PerfTest implements Callable<Integer> {
                     + " the time in the form 14:05 or 2026-01-01T14:05Z.")
     Instant startAt;
 
-    @Mixin(name = "Load")
+    @Mixin
     LoadOptions load = new LoadOptions();
 
-    @Mixin(name = "Measurement")
+    @Mixin
     MeasurementOptions measurement = new MeasurementOptions();
 
     @Mixin
@@ -1683,6 +1687,7 @@ public class PerfTest implements Callable<Integer> {
 
     /** Declares the topic and the clients of a load test. find-max-rate and compare-settings have these options too. */
     public static class LoadOptions {
+        @HelpLayout.Group("Load")
         @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
         String topic;
 
@@ -1698,10 +1703,10 @@ public class PerfTest implements Callable<Integer> {
         @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
         int consumers = 1;
 
-        @Mixin(name = "Record contents")
+        @Mixin
         ContentOptions content = new ContentOptions();
 
-        @Mixin(name = "Producer settings")
+        @Mixin
         ProducerOptions producer = new ProducerOptions();
 
         @CommandLine.Spec
@@ -1773,6 +1778,7 @@ public class PerfTest implements Callable<Integer> {
 
     /** Declares the keys, values and headers of the records. */
     static class ContentOptions {
+        @HelpLayout.Group("Record contents")
         @Option(
                 names = "--record-size",
                 paramLabel = "BYTES",
@@ -1893,6 +1899,7 @@ public class PerfTest implements Callable<Integer> {
 
     /** Declares the producer's properties and transactions. */
     static class ProducerOptions {
+        @HelpLayout.Group("Producer settings")
         @Option(
                 names = "--command-property",
                 arity = "1..*",
@@ -1930,6 +1937,7 @@ public class PerfTest implements Callable<Integer> {
 
     /** Declares the SLOs, and how the measurements are reported. */
     static class MeasurementOptions {
+        @HelpLayout.Group("Measurement")
         @Option(
                 names = "--slo",
                 split = ",",
@@ -3308,6 +3316,7 @@ public class PerfTest implements Callable<Integer> {
 
         public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
@@ -3323,6 +3332,8 @@ public class PerfTest implements Callable<Integer> {
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
+        // A command that starts its own cluster removes the options above, together with their group.
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(
                 names = "--timeout",
                 paramLabel = "DURATION",
@@ -3991,6 +4002,16 @@ public class PerfTest implements Callable<Integer> {
      * min.insync.replicas at their dots.
      */
     public static class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /**
+         * Starts a group of options. It continues until the next group in the same class. Equal titles are merged. An
+         * {@code @ArgGroup} would also print a heading, but it forgets the group's earlier options if the user repeats
+         * one.
+         */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
         static final String COMMON_GROUP = "Common options";
 
         private static final String DEFAULT_GROUP = "Options";
@@ -4065,8 +4086,9 @@ public class PerfTest implements Callable<Integer> {
                 }
             }
 
+            Map<Class<?>, String> titles = new HashMap<>();
             for (var option : command.options()) {
-                String title = mixinTitle(command, option).orElseGet(() -> titleOf(option));
+                String title = titleOf(option, titles);
                 if (!option.hidden()) {
                     rows.merge(title, row(label(option), option.description()), String::concat);
                 }
@@ -4077,30 +4099,19 @@ public class PerfTest implements Callable<Integer> {
             return rows;
         }
 
-        /**
-         * Returns the group of an option that no mixin has put into one. This is called in the order of the options.
-         */
-        String titleOf(CommandLine.Model.OptionSpec option) {
-            return option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
-        }
-
-        /**
-         * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
-         * silently forgets the group's earlier options if the user repeats one.
-         */
-        private static Optional<String> mixinTitle(
-                CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
-            for (var mixin : command.mixins().entrySet()) {
-                if (mixin.getValue().options().contains(option)) {
-                    Optional<String> own =
-                            Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
-                    Object options = mixin.getValue().userObject();
-                    return options instanceof Output || options instanceof ConnectionOptions
-                            ? Optional.of(COMMON_GROUP)
-                            : mixinTitle(mixin.getValue(), option).or(() -> own);
-                }
+        /** Call this in the order of the options, with a map that remembers the current group of each class. */
+        private static String titleOf(CommandLine.Model.OptionSpec option, Map<Class<?>, String> titles) {
+            String fallback = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
+            if (!(option.userObject() instanceof Member member && member instanceof AnnotatedElement element)) {
+                return fallback;
             }
-            return Optional.empty();
+
+            if (element.isAnnotationPresent(Group.class)) {
+                titles.put(
+                        member.getDeclaringClass(),
+                        element.getAnnotation(Group.class).value());
+            }
+            return titles.getOrDefault(member.getDeclaringClass(), fallback);
         }
 
         private static String label(CommandLine.Model.OptionSpec option) {
@@ -4859,7 +4870,7 @@ public class PerfTest implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.6.0";
+        public static final String VERSION = "0.7.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;
@@ -4872,6 +4883,7 @@ public class PerfTest implements Callable<Integer> {
          */
         private static final int ALWAYS_FITTING_COLUMNS = 39;
 
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 

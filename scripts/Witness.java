@@ -39,10 +39,12 @@ import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.ReportedProcessedCheck;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.UncheckedTrafficWriter;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.OverallVerdict;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
@@ -226,8 +228,8 @@ public class Witness implements Callable<Integer> {
         reported.finish(common);
         activeFaults.forEach(this::reportHits);
         if (Files.isRegularFile(ledgerFile)) {
-            overall.addUnchecked(
-                    ResultWriter.emit(UncheckedTraffic.find(List.of(ledgerFile.toFile())), Diagnosis.ENGLISH, common));
+            overall.addUnchecked(UncheckedTrafficWriter.emit(
+                    UncheckedTraffic.find(List.of(ledgerFile.toFile())), Diagnosis.ENGLISH, common));
         }
         if (programExitCode != Cli.OK && programExitCode != Cli.INTERRUPTED && !isProgramStopped) {
             String failure = "the program exited with code " + programExitCode;
@@ -429,7 +431,7 @@ public class Witness implements Callable<Integer> {
             }
 
             printVerdicts(verdicts);
-            isLedgerDisposable = Verdict.worst(verdicts) == Result.PASS;
+            isLedgerDisposable = VerdictRule.of(verdicts).result() == Result.PASS;
         } finally {
             String arguments =
                     connectionArguments() + topics.filter().toArguments() + Invocation.quote(ledgerFile.toString());

@@ -7,8 +7,6 @@
 //FILES hang-messages.properties=resources/hang-messages.properties
 //FILES junit-platform.properties=resources/junit-platform.properties
 //FILES META-INF/services/org.junit.platform.launcher.LauncherSessionListener=resources/META-INF/services/org.junit.platform.launcher.LauncherSessionListener
-// Otherwise, every JVM of the tests generates code for each concatenation of strings that it reaches.
-//COMPILE_OPTIONS -XDstringConcat=inline
 // The runner mostly waits for its lanes, so the optimizing compiler would only take their CPU time.
 //RUNTIME_OPTIONS -XX:CompilationMode=quick-only
 //DESCRIPTION Runs the tests of kraft-lab

@@ -4,14 +4,14 @@
 //SOURCES FailoverMatrix.sources.java
 //SOURCES Dashboard.sources.java
 //SOURCES Witness.sources.java
-//SOURCES CheckReplicas.sources.java
 //SOURCES Grade.sources.java
-//SOURCES CheckTopic.sources.java
+//SOURCES CheckDelivery.sources.java
 //SOURCES Health.sources.java
 //SOURCES PowerOff.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
 //SOURCES FindMaxRate.sources.java
+//SOURCES CheckTopic.sources.java
 //SOURCES WatchLeaders.sources.java
 //SOURCES ConsumerPerf.sources.java
 //FILES completion.bash=../lib/core/cli/completion/completion.bash

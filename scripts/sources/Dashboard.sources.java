@@ -1,7 +1,7 @@
 // Generated for scripts/Dashboard.java by './jbang format'. Do not edit.
 //SOURCES Report.sources.java
-//SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES Watcher.sources.java
 //SOURCES ../Report.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java

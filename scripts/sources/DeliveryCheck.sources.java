@@ -41,6 +41,7 @@
 //SOURCES ../lib/checks/transactions/TransactionCheck.java
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
+//SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java

@@ -31,6 +31,7 @@
 //SOURCES ../lib/checks/transactions/TransactionAnomaly.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/core/cli/Markdown.java

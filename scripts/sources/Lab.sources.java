@@ -1,6 +1,6 @@
 // Generated for scripts/Lab.java by './jbang format'. Do not edit.
-//SOURCES UserProducer.sources.java
 //SOURCES Exploration.sources.java
+//SOURCES UserProducer.sources.java
 //SOURCES Engine.sources.java
 //SOURCES ReplicaCheck.sources.java
 //SOURCES ProcessingChecker.sources.java
@@ -25,9 +25,12 @@
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/LogFiles.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java
 //SOURCES ../lib/checks/reported/SkipEvidence.java
+//SOURCES ../lib/checks/stored/ReplicaResultWriter.java
+//SOURCES ../lib/checks/stored/UncheckedTrafficWriter.java
 //SOURCES ../lib/clients/group/OffsetReset.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java

@@ -2,6 +2,7 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/MaskedStream.java

@@ -33,4 +33,5 @@
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
+//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/util/Await.java

@@ -1,6 +1,6 @@
 // Generated for scripts/PowerOff.java by './jbang format'. Do not edit.
-//SOURCES LocalCluster.sources.java
 //SOURCES NodeControl.sources.java
+//SOURCES LocalCluster.sources.java
 //SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/faults/power/CutSettings.java

@@ -12,6 +12,7 @@
 //SOURCES ../lib/checks/processing/ProcessingAnomaly.java
 //SOURCES ../lib/checks/processing/ProcessingChecker.java
 //SOURCES ../lib/checks/processing/ProcessingVerdict.java
+//SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/clients/group/GroupOffsets.java
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java

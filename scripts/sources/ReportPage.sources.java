@@ -106,6 +106,7 @@
 //SOURCES ../lib/checks/verdict/JUnitReport.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/RunResult.java
+//SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java

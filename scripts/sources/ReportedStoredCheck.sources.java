@@ -13,4 +13,5 @@
 //SOURCES ../lib/checks/reported/ReportedStoredCheck.java
 //SOURCES ../lib/checks/reported/ReportedVerdict.java
 //SOURCES ../lib/checks/reported/TopicMatches.java
+//SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/core/util/Guarantee.java

@@ -1,6 +1,7 @@
 // Generated for scripts/lib/steps/watchisr/Watcher.java by './jbang format'. Do not edit.
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Output.java

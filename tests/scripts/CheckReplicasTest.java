@@ -11,7 +11,7 @@ import org.junit.jupiter.api.*;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaQuery;
 import scripts.lib.checks.replicas.ReplicaVerdict;
-import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.Golden;
@@ -127,7 +127,7 @@ class CheckReplicasTest {
                     }
                 };
         ReplicaVerdict verdict = check.compareAll();
-        ResultWriter.emit(verdict, script.common);
+        ReplicaResultWriter.emit(verdict, script.common);
         assertEquals(List.of(), verdict.findings());
         Golden.compare("check-replicas", verdict.exitCode(), out.toString());
     }

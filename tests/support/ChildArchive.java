@@ -35,20 +35,20 @@ public class ChildArchive {
                     .getPath())
             .resolveSibling("children.jsa");
 
-    /** The classes come from javac and from released libraries, so each JVM needn't verify them again. */
-    private static final String NO_VERIFICATION = "-XX:-BytecodeVerificationRemote";
+    private static final Path HUGE_PAGE_MODES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     /** Returns the command of a script's JVM, up to further options or the class. */
     public static List<String> java() {
-        return java(Files.exists(FILE) ? "-XX:SharedArchiveFile=" + FILE : "-Xshare:auto", NO_VERIFICATION);
+        return java(Files.exists(FILE) ? "-XX:SharedArchiveFile=" + FILE : "-Xshare:auto");
     }
 
     private static List<String> java(String... options) {
         List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
         command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
-        command.addAll(List.of("-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
-        // Huge pages save page faults. A system without them would get a warning.
-        command.addAll(List.of("-XX:+UseTransparentHugePages", "-XX:-PrintWarnings"));
+        command.addAll(List.of("-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr"));
+        if (hasHugePages()) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         // By default, every JVM moves the archive to a random address, which takes longer the larger it is.
         command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
         // Most of these JVMs exit before they gain from compiling a method that they have called only 200 times.
@@ -56,6 +56,15 @@ public class ChildArchive {
         command.addAll(List.of(options));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;
+    }
+
+    /** Huge pages save page faults, but the JVM prints a warning if it can't get them. */
+    private static boolean hasHugePages() {
+        try {
+            return !Files.readString(HUGE_PAGE_MODES).contains("[never]");
+        } catch (IOException notLinux) {
+            return false;
+        }
     }
 
     /** Creates it in the background if it is missing. Until then, and without it, the tests run as well. */

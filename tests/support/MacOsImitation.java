@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -139,6 +140,33 @@ public final class MacOsImitation implements AutoCloseable {
             }
         }
         return String.join(File.pathSeparator, entries);
+    }
+
+    /** Loads a class again, together with a copy of kraft-lab's classes that can't find /proc. This needs no root. */
+    public static Class<?> loadWithoutProc(Class<?> type) throws ClassNotFoundException {
+        ClassLoader loader = new ClassLoader(type.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (!name.startsWith("scripts.")) {
+                    return super.loadClass(name, resolve);
+                }
+                Class<?> loaded = findLoadedClass(name);
+                return loaded == null ? findClass(name) : loaded;
+            }
+
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+                    byte[] code = new String(in.readAllBytes(), ISO_8859_1)
+                            .replace(PROC_PATH, MISSING_PROC_PATH)
+                            .getBytes(ISO_8859_1);
+                    return defineClass(name, code, 0, code.length);
+                } catch (IOException e) {
+                    throw new ClassNotFoundException(name, e);
+                }
+            }
+        };
+        return loader.loadClass(type.getName());
     }
 
     private static void copyWithoutProc(Path original, Path copy) throws IOException {

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
 
@@ -45,6 +46,9 @@ class ArchitectureTest {
 
     /** Matches imports and fully qualified names. Group 1 is the area, and group 2 is the package inside it. */
     private static final Pattern LIBRARY_PACKAGE = Pattern.compile("\\bscripts\\.lib\\.(\\w+)((?:\\.[a-z]+)+)");
+
+    /** Group 1 is the full name, and group 2 is its last part. */
+    private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.([\\w*]+));");
 
     @Test
     void everyClassIsInAPackageOfAnArea() throws IOException {
@@ -99,32 +103,44 @@ class ArchitectureTest {
         assertEquals(List.of(), find(LIB.resolve("experiments/engine"), labConcepts));
     }
 
+    /** They may still parse a value, such as that of a step in a scenario. */
     @ParameterizedTest
     @ValueSource(strings = {"cluster", "faults", "clients", "checks"})
-    void theLowerAreasDoNotKnowTheCommandLine(String area) throws IOException {
-        assertEquals(List.of(), find(LIB.resolve(area), "\\bCommon\\b|@(Option|Parameters|Mixin|Spec|ArgGroup)\\b"));
+    void theLowerAreasDeclareNoOptions(String area) throws IOException {
+        assertEquals(
+                Set.of(), importers(area, "picocli\\.(?!CommandLine\\.(ITypeConverter|TypeConversionException)$).*"));
+        assertEquals(Set.of(), importers(area, "scripts\\.lib\\.core\\.cli\\.(Cli\\.Common|Output)"));
     }
 
     /** Other code takes a connection or a reporter, with which it can't redirect the command to another cluster. */
     @ParameterizedTest
-    @ValueSource(strings = {"cluster", "faults", "clients", "checks"})
-    void onlyCodeThatStartsOrBreaksAClusterTakesASession(String area) throws IOException {
-        Set<String> allowed = Set.of("embedded", "runtime", "node", "power", "stored");
-        Pattern session = Pattern.compile("scripts\\.lib\\.core\\.cli\\.(Session|\\*)");
-
-        assertEquals(List.of(), find(LIB.resolve(area), session, (file, match) -> !allowed.contains(packageOf(file))));
+    @CsvSource({"cluster, embedded runtime", "faults, node power", "clients, ''", "checks, stored"})
+    void inTheLowerAreasOnlySomePackagesTakeASession(String area, String packages) throws IOException {
+        assertEquals(packages, String.join(" ", importers(area, "scripts\\.lib\\.core\\.cli\\.(Session|\\*)")));
     }
 
     @Test
     void aCheckNeitherPrintsNorEmitsItsResult() throws IOException {
-        Pattern output = Pattern.compile("\\bReporter\\b|\\bemit(As)?\\(|\\.out\\(\\)|System\\.out");
+        assertEquals(Set.of("stored"), importers("checks", "scripts\\.lib\\.core\\.util\\.(Reporter|\\*)"));
+        assertEquals(List.of(), find(LIB.resolve("checks"), "System\\.(out|err)"));
+    }
 
-        assertEquals(
-                List.of(),
-                find(
-                        LIB.resolve("checks"),
-                        output,
-                        (file, match) -> !packageOf(file).equals("stored")));
+    /** Returns the packages that import a matching type, or name it as a member of a class that they import. */
+    private static Set<String> importers(String area, String type) throws IOException {
+        Set<String> packages = new TreeSet<>();
+        for (Path file : sources(LIB.resolve(area))) {
+            String source = Files.readString(file);
+            for (MatchResult imported : IMPORT.matcher(source).results().toList()) {
+                Stream<String> members = Pattern.compile("\\b" + Pattern.quote(imported.group(2)) + "(\\.[A-Z]\\w*)")
+                        .matcher(source)
+                        .results()
+                        .map(member -> imported.group(1) + member.group(1));
+                if (Stream.concat(Stream.of(imported.group(1)), members).anyMatch(name -> name.matches(type))) {
+                    packages.add(packageOf(file));
+                }
+            }
+        }
+        return packages;
     }
 
     /** The last word is also the name of a field, and one of the states that health reports. */

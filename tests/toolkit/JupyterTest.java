@@ -19,9 +19,13 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.Grade;
+import scripts.lib.core.cli.Cli;
+import support.Browser;
 import support.Repository;
 import support.TestCluster;
 import support.TestOrder;
@@ -35,6 +39,16 @@ class JupyterTest {
     private static final String RUSSIAN = "examples/lab-ru.ipynb";
     private static final String MYSTERY = "examples/mystery.ipynb";
     private static final String MYSTERY_RUSSIAN = "examples/mystery-ru.ipynb";
+
+    /** This pause comes while the quorum is lost, and outlasts the producer's delivery.timeout.ms. */
+    private static final String THINKING = "sleep 130; ";
+
+    private static final String ANSWER = "This is my own answer.";
+    private static final String COUNT_QUOTED = "return [...document.querySelectorAll('blockquote')].filter(q =>"
+            + " q.innerText.includes(arguments[0])).length";
+    private static final int EXPORT_WIDTH_PX = 1_000;
+    private static final int EXPORT_HEIGHT_PX = 800;
+    private static final int MIN_CHART_HEIGHT_PX = 300;
 
     @TempDir
     Path directory;
@@ -58,16 +72,58 @@ class JupyterTest {
 
     /** The Russian notebook has the same code, as {@link #bothLanguagesHaveTheSameCode} checks. */
     @Test
-    void runsEveryCell() throws Exception {
-        String executed = execute(ENGLISH, withSmallLoad(Files.readString(Repository.ROOT.resolve(ENGLISH))));
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void runsEveryCellAtAStudentsPace() throws Exception {
+        Browser.required();
+        String text = withSmallLoad(Files.readString(Repository.ROOT.resolve(ENGLISH)))
+                .replace("\"./jbang start-node all", "\"" + THINKING + "./jbang start-node all")
+                .replaceAll("(Your reason[^\"]*\\):)\"", "$1\\\\n\\\\n" + ANSWER + "\"");
+
+        String executed = execute(ENGLISH, text);
 
         for (String expected :
-                List.of("in-sync replicas 48 of 48", "http://127.0.0.1:", "exit code 11", "PASS: ", "image/svg+xml")) {
+                List.of("in-sync replicas 48 of 48", "http://127.0.0.1:", "exit code 11", "Noted: ", "PASS: ")) {
             assertTrue(executed.contains(expected), expected + " expected in " + executed);
         }
+        assertFalse(executed.contains("[jbang]"), executed);
         assertFalse(
                 Files.exists(directory.resolve("runs/notebook/home/cluster/kafka01")),
                 "the last cell deletes the data");
+        assertGradeAcceptsTheSubmission();
+        assertExportIsReadable();
+    }
+
+    private void assertGradeAcceptsTheSubmission() throws Exception {
+        Path submission = Files.createDirectories(directory.resolve("submissions/ann"));
+        for (String file : List.of(ENGLISH, "runs/notebook/events.jsonl", "runs/notebook/ledger.jsonl")) {
+            Files.copy(directory.resolve(file), submission.resolve(Path.of(file).getFileName()));
+        }
+        String events = Files.readString(submission.resolve("events.jsonl"));
+        assertTrue(Pattern.compile("\"indeterminate\":[1-9]").matcher(events).find(), "The producer never gave up.");
+
+        Path page = directory.resolve("grades.html");
+        TestCluster.run(Grade::run, submission.getParent().toString(), "--out", page.toString())
+                .exits(Cli.OK);
+        assertTrue(Files.readString(page).contains("4 of 4 reasons written"));
+    }
+
+    private void assertExportIsReadable() throws Exception {
+        nbconvert("--to", "html", ENGLISH);
+
+        // The export loads scripts for formulas and widgets from other hosts, and needs none of them.
+        Path export = directory.resolve(ENGLISH.replace(".ipynb", ".html"));
+        Files.writeString(export, Files.readString(export).replaceAll("(?s)<script.*?</script>", ""));
+        try (Browser browser = new Browser()) {
+            browser.viewport(EXPORT_WIDTH_PX, EXPORT_HEIGHT_PX, false);
+            browser.open(export.toUri().toString());
+
+            assertTrue(browser.number("return document.querySelector('img').height") >= MIN_CHART_HEIGHT_PX);
+            assertEquals(3, browser.number("return document.querySelectorAll('details:not([open])').length"));
+            String visible = browser.js("return document.body.innerText").toString();
+            assertFalse(visible.contains("Exit code 11 means"), "A model answer isn't folded.");
+            assertEquals(4, browser.number(COUNT_QUOTED, ANSWER));
+            assertEquals(0, browser.number(COUNT_QUOTED, "click here"));
+        }
     }
 
     /** Seed 8 kills a node other than the active controller. The test answers only one of the questions. */
@@ -90,7 +146,7 @@ class JupyterTest {
 
     /** Executes a notebook, and returns its JSON including the cell outputs. */
     private String execute(String name, String text) throws Exception {
-        String python = findPython();
+        findPython();
         TestCluster.down(); // The notebook must work on the ports that a new user gets.
         for (String linkName : List.of("jbang", "jbang-catalog.json", "scripts", "compose")) {
             Files.createSymbolicLink(directory.resolve(linkName), Repository.ROOT.resolve(linkName));
@@ -104,20 +160,25 @@ class JupyterTest {
         Files.createDirectory(directory.resolve("examples"));
         Path notebook = Files.writeString(directory.resolve(name), text);
 
-        ProcessBuilder nbconvert = new ProcessBuilder(
-                        python, "-m", "nbconvert", "--to", "notebook", "--execute", "--inplace", name)
+        nbconvert("--to", "notebook", "--execute", "--inplace", name);
+        return Files.readString(notebook);
+    }
+
+    private void nbconvert(String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(findPython(), "-m", "nbconvert"));
+        command.addAll(List.of(arguments));
+        ProcessBuilder nbconvert = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("nbconvert.log").toFile());
         Process process = nbconvert.start();
         try {
-            assertTrue(process.waitFor(8, TimeUnit.MINUTES), "not done in 8 minutes");
+            assertTrue(process.waitFor(15, TimeUnit.MINUTES), "not done in 15 minutes");
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
         }
 
         assertEquals(0, process.exitValue(), Files.readString(directory.resolve("nbconvert.log")));
-        return Files.readString(notebook);
     }
 
     /** Reduces the record count in a notebook or a cell, as a student with a slow machine would. */
@@ -141,14 +202,17 @@ class JupyterTest {
 
     @Test
     void bothLanguagesHaveTheSameCode() throws Exception {
-        List<String> translated = cellSources(ENGLISH, "code").stream()
-                .map(cell -> cell.replace("--lang en", "--lang ru"))
-                .toList();
-        assertEquals(translated, cellSources(RUSSIAN, "code"));
+        assertEquals(withoutTranslatedText(ENGLISH, "en"), withoutTranslatedText(RUSSIAN, "ru"));
         assertEquals(headings(ENGLISH), headings(RUSSIAN), "section numbers must match");
 
         String code = "" + cellSources(MYSTERY, "code");
         assertEquals(code.replace("\"en\"", "\"ru\""), "" + cellSources(MYSTERY_RUSSIAN, "code"));
+    }
+
+    private static List<String> withoutTranslatedText(String name, String language) throws Exception {
+        return cellSources(name, "code").stream()
+                .map(cell -> cell.replace("--lang " + language, "--lang").replaceFirst("^LABELS = .*", "LABELS"))
+                .toList();
     }
 
     private static List<String> headings(String name) throws Exception {

@@ -1,9 +1,22 @@
 package toolkit;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import support.Examples;
+import support.JBangJar;
+import support.ProcessGroup;
+import support.Repository;
 import support.Terminal;
+import support.TestCluster;
 
 /**
  * A user with a new clone, and with empty directories for JBang, the launcher and kraft-lab. The lane has no network,

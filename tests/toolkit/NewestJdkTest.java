@@ -1,5 +1,18 @@
 package toolkit;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import support.Jdks;
+import support.Repository;
+import support.TestCluster;
+
 /** JBang compiles a script with the user's JDK, which prints a note about any API that it has deprecated. */
 @Tag("slow")
 @Tag("processes")

@@ -30,7 +30,8 @@ class SharedClassesTest {
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
-            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl",
+            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl OwnFiles"
+            + " RecordedProcess",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",

@@ -240,7 +240,7 @@ class WitnessTest {
         DeliveryVerdict verdict = DeliveryCheck.checkWitnessed(
                         ResultWriter.recordingIn(common), List.of(ledgerFile.toFile()), PowerLoss.HARMLESS)
                 .get(0);
-        Map<String, Object> fields = ResultWriter.fields(verdict).asMap();
+        Map<String, Object> fields = verdict.storedFields().asMap();
 
         assertEquals(150, verdict.acknowledged());
         // A pending fetch may have replicated the first of the 70 records.

@@ -9,6 +9,7 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -33,6 +34,20 @@ public record ConsumerVerdict(
         var subject = new CheckResult.Subject(topic, group, "", List.of());
         Map<Count, Long> counts = Map.of(Count.COMMITTED, committed, Count.NEVER_READ, neverRead);
         return outcome.toResult(Check.CONSUMERS, subject, counts);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        return new StoredFields(this)
+                .with("group", group)
+                .with("topic", topic)
+                .with("clients", clients)
+                .counts(Count.COMMITTED, Count.NEVER_READ)
+                .findings()
+                .doubts()
+                .partitions()
+                .examples()
+                .toEvent();
     }
 
     @Override

@@ -1,9 +1,11 @@
 package scripts.lib.checks.delivery;
 
+import java.time.Instant;
 import java.util.*;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
@@ -11,6 +13,7 @@ import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.ShortVerdict;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
@@ -77,6 +80,45 @@ public record DeliveryVerdict(
         var subject = CheckResult.Subject.ofTopic(scope.topic, scope.producers);
         CheckResult result = outcome.toResult(Check.DELIVERY, subject, counts);
         return isWitnessed() || !reasons().isEmpty() ? result.withCauses(reasons()) : result;
+    }
+
+    @Override
+    public EventFields storedFields() {
+        List<EventFields> anomaliesByFault = faults.entrySet().stream()
+                .map(fault -> fault.getKey().fields("anomalies", fault.getValue()))
+                .toList();
+        StoredFields fields = new StoredFields(this)
+                .with("topic", scope.topic)
+                .parts()
+                .counts(Count.ACKNOWLEDGED, Count.FAILED)
+                .counts(Count.INDETERMINATE, Count.INDETERMINATE_LANDED, Count.INDETERMINATE_ABSENT)
+                .counts(Count.READ, Count.OTHER, Count.UNKNOWN)
+                .findings()
+                .doubts()
+                .partitions()
+                .with("faults", anomaliesByFault)
+                .examples();
+
+        if (lossTimesMs.getCount() > 0) {
+            fields.with("lostFrom", Instant.ofEpochMilli(lossTimesMs.getMin()).toString());
+            fields.with("lostTo", Instant.ofEpochMilli(lossTimesMs.getMax()).toString());
+        }
+        List<String> permitted = Stream.of(Anomaly.DUPLICATE, Anomaly.REORDERED, Anomaly.INCONSISTENT)
+                .filter(anomaly -> count(anomaly) > 0 && !outcome.failed().contains(anomaly))
+                .map(Anomaly::field)
+                .toList();
+        if (hasFailed() && !permitted.isEmpty()) {
+            fields.with("permitted", permitted);
+        }
+
+        if (isWitnessed()) {
+            fields.counts(Count.DELETED, Count.EQUAL, Count.REJECTED, Count.COMMITTED_AFTER_REJECTION);
+            fields.with("clients", clientFields()).with("notes", notes());
+        }
+        if (checkResult().causes().isPresent()) {
+            fields.with("reasons", Diagnosis.fields(reasons(), Diagnosis.ENGLISH));
+        }
+        return fields.toEvent();
     }
 
     /** Returns true if the witness proxy has seen the clients, so that their settings are known. */

@@ -8,7 +8,9 @@ import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.EventFields;
 
 /**
  * What a check of perf's records says: which of the acknowledged offsets have a record of the run's time.
@@ -41,6 +43,23 @@ public record LoadVerdict(
                 Count.GAPS, counts.gaps);
         CheckResult result = outcome.toResult(Check.LOAD, CheckResult.Subject.ofTopic(topic, runs), figures);
         return reasons.isEmpty() ? result : result.withCauses(reasons);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        StoredFields fields = new StoredFields(this)
+                .with("topic", topic)
+                .parts()
+                .counts(Count.ACKNOWLEDGED, Count.FOUND, Count.FAILED, Count.UNRESOLVED, Count.READ)
+                .findings()
+                .counts(Count.GAPS)
+                .doubts()
+                .partitions()
+                .examples();
+        if (checkResult().causes().isPresent()) {
+            fields.with("reasons", Diagnosis.fields(reasons, Diagnosis.ENGLISH));
+        }
+        return fields.toEvent();
     }
 
     @Override

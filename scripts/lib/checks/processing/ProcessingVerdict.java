@@ -9,6 +9,7 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -35,6 +36,20 @@ public record ProcessingVerdict(
                 Count.PROCESSED, counts.processed,
                 Count.BEHIND, counts.behind);
         return outcome.toResult(Check.PROCESSING, subject, figures);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        return new StoredFields(this)
+                .with("group", head.group())
+                .with("topic", head.topic())
+                .with("mode", head.mode().toString())
+                .parts()
+                .counts(Count.COMMITTED, Count.PROCESSED, Count.BEHIND)
+                .findings()
+                .doubts()
+                .examples()
+                .toEvent();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.*;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
@@ -12,6 +13,7 @@ import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
 
 /** What comparing the replicas has found. */
 public final class ReplicaVerdict {
@@ -81,6 +83,14 @@ public final class ReplicaVerdict {
         var subject = CheckResult.Subject.ofTopic("", List.of());
         return new CheckResult(
                 Check.REPLICAS, result(), subject, counts, Map.of(), Set.of(), List.of(), Optional.empty());
+    }
+
+    public EventFields storedFields() {
+        CheckResult result = checkResult();
+        EventFields fields = new EventFields().with("verdict", result.result().word());
+        Stream.of(Count.REPLICAS, Count.SAME, Count.PARTITIONS, Count.BYTES)
+                .forEach(count -> fields.with(count.field, result.count(count)));
+        return fields;
     }
 
     /** Adds whether all replicas are the same. */

@@ -10,6 +10,7 @@ import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -33,6 +34,18 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
             failed.removeAll(ReportedAnomaly.REPEATED);
         }
         return result.withFailed(failed);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        StoredFields fields = new StoredFields(this).with("topic", topic);
+        if (group != null) {
+            fields.with("group", group);
+        }
+        if (hasFailed() && !incomplete().isEmpty()) {
+            fields.with("onlyDuplicates", hasOnlyDuplicates());
+        }
+        return fields.counts(Count.REPORTED).findings().doubts().examples().toEvent();
     }
 
     /** A check of processed records has the dot even if it has found no group. */

@@ -30,13 +30,11 @@ public final class ResultReader {
 
     private final Event event;
     private final Check check;
-    private final StoredNames names;
     private final Map<Findings.Kind, Long> findings = new HashMap<>();
 
     private ResultReader(Event event, Check check) {
         this.event = event;
         this.check = check;
-        names = StoredNames.of(check);
     }
 
     /**
@@ -51,8 +49,8 @@ public final class ResultReader {
     /** The check of a topic shares its type of event with the check of a ledger. */
     private static Optional<Check> checkOf(Event event) {
         return Stream.of(Check.values())
-                .filter(check -> StoredNames.eventTypeOf(check).equals(event.type()))
-                .filter(check -> check != Check.DELIVERY || event.has(StoredNames.fieldOf(Count.ACKNOWLEDGED)))
+                .filter(check -> check.eventType.equals(event.type()))
+                .filter(check -> check != Check.DELIVERY || event.has(Count.ACKNOWLEDGED.field))
                 .findFirst();
     }
 
@@ -64,7 +62,7 @@ public final class ResultReader {
     private CheckResult read() {
         Result result = verdictOf(event)
                 .orElseThrow(() -> new IllegalArgumentException("unknown verdict " + event.text("verdict")));
-        names.requiredCounts().forEach(count -> event.whole(StoredNames.fieldOf(count)));
+        check.requiredCounts.forEach(count -> event.whole(count.field));
 
         Map<String, Number> numbers = new HashMap<>();
         event.fields().forEach((field, value) -> {
@@ -74,13 +72,12 @@ public final class ResultReader {
         });
 
         // One name can be a finding in one check, and only a count in another.
-        for (Findings.Kind kind : names.kinds()) {
+        for (Findings.Kind kind : StoredNames.kindsOf(check)) {
             Optional.ofNullable(numbers.remove(kind.field())).ifPresent(n -> findings.put(kind, n.longValue()));
         }
         Map<Count, Long> counts = new EnumMap<>(Count.class);
         for (Count count : Count.values()) {
-            Optional.ofNullable(numbers.get(StoredNames.fieldOf(count)))
-                    .ifPresent(n -> counts.put(count, n.longValue()));
+            Optional.ofNullable(numbers.get(count.field)).ifPresent(n -> counts.put(count, n.longValue()));
         }
 
         List<String> incomplete = texts("incomplete").limit(MAX_REASONS).toList();
@@ -93,7 +90,7 @@ public final class ResultReader {
                 event.text("topic", ""),
                 event.text("group", ""),
                 event.text("mode", ""),
-                texts(names.partsField()).toList());
+                texts(check.partsField).toList());
     }
 
     private Stream<String> texts(String field) {

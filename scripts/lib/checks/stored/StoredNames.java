@@ -1,8 +1,6 @@
 package scripts.lib.checks.stored;
 
 import java.util.List;
-import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
@@ -16,36 +14,20 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.core.events.EventFields;
 
-/**
- * The released names under which a check's result is stored.
- *
- * @param partsField the field that lists the parts of the subject, or an empty string
- * @param requiredCounts an event without one of these counts is damaged
- */
-public record StoredNames(String eventType, String partsField, List<Findings.Kind> kinds, List<Count> requiredCounts) {
-    private static final Pattern WORD_START = Pattern.compile("_(.)");
+/** Finds the stored findings of any check, whose result may come from an event instead of its own verdict. */
+public final class StoredNames {
+    private StoredNames() {}
 
-    static StoredNames of(Check check) {
+    static List<Findings.Kind> kindsOf(Check check) {
         return switch (check) {
-            case DELIVERY -> names("verdict", "producers", Anomaly.values());
-            case LOAD -> names("load-verdict", "runs", Anomaly.values());
-            case PROCESSING ->
-                names("processing-verdict", "members", ProcessingAnomaly.values(), Count.COMMITTED, Count.PROCESSED);
-            case CONSUMERS -> names("consumer-verdict", "", ConsumerAnomaly.values(), Count.COMMITTED);
-            case REPORTED -> names("said-verdict", "", ReportedAnomaly.values(), Count.REPORTED);
-            case TOPIC -> names("verdict", "", TopicVerdict.Finding.values());
-            case TRANSACTIONS ->
-                names("transaction-verdict", "topics", TransactionAnomaly.values(), Count.TRANSACTIONS);
-            case REPLICAS -> names("replicas-verdict", "", new Findings.Kind[0], Count.SAME, Count.REPLICAS);
+            case DELIVERY, LOAD -> List.of(Anomaly.values());
+            case PROCESSING -> List.of(ProcessingAnomaly.values());
+            case CONSUMERS -> List.of(ConsumerAnomaly.values());
+            case REPORTED -> List.of(ReportedAnomaly.values());
+            case TOPIC -> List.of(TopicVerdict.Finding.values());
+            case TRANSACTIONS -> List.of(TransactionAnomaly.values());
+            case REPLICAS -> List.of();
         };
-    }
-
-    private static StoredNames names(String eventType, String partsField, Findings.Kind[] kinds, Count... required) {
-        return new StoredNames(eventType, partsField, List.of(kinds), List.of(required));
-    }
-
-    public static String eventTypeOf(Check check) {
-        return of(check).eventType;
     }
 
     /** Returns the totals of some results under their stored names, with the verdict of the first. */
@@ -54,19 +36,10 @@ public record StoredNames(String eventType, String partsField, List<Findings.Kin
         EventFields fields = new EventFields().with("verdict", first.result().word());
         Stream.of(Count.values())
                 .filter(first.counts()::containsKey)
-                .forEach(count -> fields.with(fieldOf(count), CheckResult.sum(results, count)));
-        of(first.check()).kinds().stream()
+                .forEach(count -> fields.with(count.field, CheckResult.sum(results, count)));
+        kindsOf(first.check()).stream()
                 .filter(first.findings()::containsKey)
                 .forEach(kind -> fields.with(kind.field(), CheckResult.sum(results, kind)));
         return fields;
-    }
-
-    /** The field of {@code NEVER_READ} is {@code neverRead}. */
-    static String fieldOf(Count count) {
-        return count == Count.REPORTED
-                ? "said"
-                : WORD_START
-                        .matcher(count.name().toLowerCase(Locale.ROOT))
-                        .replaceAll(start -> start.group(1).toUpperCase(Locale.ROOT));
     }
 }

@@ -9,6 +9,7 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -88,6 +89,20 @@ public record TopicVerdict(
                 Count.ABORTED, counts.aborted,
                 Count.OPEN, counts.open);
         return outcome.toResult(Check.TOPIC, CheckResult.Subject.ofTopic(topic, List.of()), figures);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        return new StoredFields(this)
+                .with("topic", topic)
+                .counts(Count.READ, Count.NUMBERED, Count.WITHOUT_KEY)
+                .with("compacted", compacted)
+                .counts(Count.ABORTED, Count.OPEN)
+                .findings()
+                .doubts()
+                .partitions()
+                .examples()
+                .toEvent();
     }
 
     @Override

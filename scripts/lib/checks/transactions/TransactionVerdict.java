@@ -12,6 +12,7 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.StoredFields;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -29,6 +30,17 @@ public record TransactionVerdict(
     public CheckResult checkResult() {
         Map<Count, Long> counts = Map.of(Count.TRANSACTIONS, transactions, Count.COMMITTED, committed);
         return outcome.toResult(Check.TRANSACTIONS, CheckResult.Subject.ofTopic("", topics), counts);
+    }
+
+    @Override
+    public EventFields storedFields() {
+        return new StoredFields(this)
+                .parts()
+                .counts(Count.TRANSACTIONS, Count.COMMITTED)
+                .findings()
+                .doubts()
+                .examples()
+                .toEvent();
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class OverallVerdict {
     }
 
     public boolean hasOnlyPassedChecks() {
-        return Verdict.worst(verdicts) == Result.PASS;
+        return VerdictRule.of(verdicts).result() == Result.PASS;
     }
 
     private VerdictRule checks() {

@@ -2,7 +2,6 @@ package scripts.lib.checks.verdict;
 
 import java.util.*;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +39,9 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     Outcome<K> outcome();
 
     CheckResult checkResult();
+
+    /** Returns the fields of the event that stores this verdict. {@link StoredFields} builds them. */
+    EventFields storedFields();
 
     /** Names what was checked in the JUnit report. */
     default String subject() {
@@ -135,18 +137,6 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
 
     default int exitCode() {
         return outcome().result.exitCode;
-    }
-
-    static Result worst(Collection<? extends Verdict<?>> verdicts) {
-        return verdicts.stream()
-                .map(verdict -> verdict.outcome().result)
-                .max(Comparator.naturalOrder())
-                .orElse(Result.PASS);
-    }
-
-    /** Returns the exit code of several checks: that of the worst. */
-    static int exitCode(Collection<? extends Verdict<?>> verdicts) {
-        return worst(verdicts).exitCode;
     }
 
     default List<String> incomplete() {

@@ -13,13 +13,18 @@ public final class VerdictRule {
     private Result worstCheck = Result.PASS;
     private int otherExitCode = Cli.OK;
 
+    public static VerdictRule of(Collection<? extends Verdict<?>> verdicts) {
+        return new VerdictRule().addAll(verdicts);
+    }
+
     public VerdictRule add(Result result) {
         worstCheck = Collections.max(List.of(worstCheck, result));
         return this;
     }
 
     public VerdictRule addAll(Collection<? extends Verdict<?>> verdicts) {
-        return add(Verdict.worst(verdicts));
+        verdicts.forEach(verdict -> add(verdict.result()));
+        return this;
     }
 
     public VerdictRule failIf(boolean hasAnomaly) {

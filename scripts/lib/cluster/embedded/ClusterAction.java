@@ -4,7 +4,7 @@ import java.util.*;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import picocli.CommandLine.*;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 

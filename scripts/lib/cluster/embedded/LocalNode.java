@@ -13,12 +13,13 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RecordedProcess;
 
 /**
  * A node of the embedded cluster: its folder, its process, and {@code node.json}, by which kill-node finds the process.
  *
- * <p>A pid is signalled only while boot and start in clock ticks match what {@code node.json} says (without /proc:
- * see {@link LocalProcess#isRecordedJvm}), and only if nobody else could have written that file.
+ * <p>A process is signalled only if {@link RecordedProcess} recognizes it, and if nobody else could have written
+ * {@code node.json}.
  */
 public final class LocalNode {
     /** Is in the folder of a power cut that power-off has not finished. */
@@ -306,21 +307,7 @@ public final class LocalNode {
 
     /** Returns the node's process, if its pid is alive and still the one that was started. */
     public Optional<ProcessHandle> process() {
-        Map<String, Object> json = read();
-        if (!(json.get("pid") instanceof Number pid)) return Optional.empty();
-        return ProcessHandle.of(pid.longValue()).filter(LocalProcess::isAlive).filter(p -> isTheOne(p, json));
-    }
-
-    /** Compares ticks since the boot, which no step of the clock changes; without them, time and command line. */
-    private boolean isTheOne(ProcessHandle process, Map<String, Object> json) {
-        Long ticks = LocalProcess.startTicks(process.pid());
-        if (ticks != null
-                && json.get("startTicks") instanceof Number noted
-                && json.get("bootId") instanceof String boot) {
-            return ticks == noted.longValue() && boot.equals(LocalProcess.bootId());
-        }
-        return json.get("started") instanceof String started
-                && LocalProcess.isRecordedJvm(process, LocalProcess.NODE + folder, started);
+        return RecordedProcess.find(read());
     }
 
     /** Returns the value of the -Xmx option that the node was started with. */

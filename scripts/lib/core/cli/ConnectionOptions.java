@@ -3,24 +3,11 @@ package scripts.lib.core.cli;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
-import java.io.IOException;
 import java.nio.file.*;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.*;
-import java.time.Duration;
 import java.util.*;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Properties;
 import java.util.function.*;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.*;
-import org.apache.kafka.common.config.ConfigDef;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import scripts.lib.core.connection.Clients;
@@ -41,6 +28,7 @@ public class ConnectionOptions {
 
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+    @HelpLayout.Group(HelpLayout.COMMON_GROUP)
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,...",
@@ -56,6 +44,8 @@ public class ConnectionOptions {
             defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
     public Path commandConfig;
 
+    // A command that starts its own cluster removes the options above, together with their group.
+    @HelpLayout.Group(HelpLayout.COMMON_GROUP)
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",

@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.*;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.util.*;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -16,7 +18,10 @@ import picocli.CommandLine;
  * min.insync.replicas at their dots.
  */
 public class HelpLayout implements CommandLine.IHelpSectionRenderer {
-    /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+    /**
+     * Starts a group of options. It continues until the next group in the same class. Equal titles are merged. An
+     * {@code @ArgGroup} would also print a heading, but it forgets the group's earlier options if the user repeats one.
+     */
     @Retention(RetentionPolicy.RUNTIME)
     public @interface Group {
         String value();
@@ -96,8 +101,9 @@ public class HelpLayout implements CommandLine.IHelpSectionRenderer {
             }
         }
 
+        Map<Class<?>, String> titles = new HashMap<>();
         for (var option : command.options()) {
-            String title = mixinTitle(command, option).orElseGet(() -> titleOf(option));
+            String title = titleOf(option, titles);
             if (!option.hidden()) {
                 rows.merge(title, row(label(option), option.description()), String::concat);
             }
@@ -108,30 +114,19 @@ public class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return rows;
     }
 
-    /**
-     * Returns the group of an option that no mixin has put into one. This is called in the order of the options.
-     */
-    String titleOf(CommandLine.Model.OptionSpec option) {
-        return option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
-    }
-
-    /**
-     * A mixin whose name is capitalized forms a group. An {@code @ArgGroup} would also print a heading, but it
-     * silently forgets the group's earlier options if the user repeats one.
-     */
-    private static Optional<String> mixinTitle(
-            CommandLine.Model.CommandSpec command, CommandLine.Model.OptionSpec option) {
-        for (var mixin : command.mixins().entrySet()) {
-            if (mixin.getValue().options().contains(option)) {
-                Optional<String> own =
-                        Optional.of(mixin.getKey()).filter(name -> Character.isUpperCase(name.charAt(0)));
-                Object options = mixin.getValue().userObject();
-                return options instanceof Output || options instanceof ConnectionOptions
-                        ? Optional.of(COMMON_GROUP)
-                        : mixinTitle(mixin.getValue(), option).or(() -> own);
-            }
+    /** Call this in the order of the options, with a map that remembers the current group of each class. */
+    private static String titleOf(CommandLine.Model.OptionSpec option, Map<Class<?>, String> titles) {
+        String fallback = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
+        if (!(option.userObject() instanceof Member member && member instanceof AnnotatedElement element)) {
+            return fallback;
         }
-        return Optional.empty();
+
+        if (element.isAnnotationPresent(Group.class)) {
+            titles.put(
+                    member.getDeclaringClass(),
+                    element.getAnnotation(Group.class).value());
+        }
+        return titles.getOrDefault(member.getDeclaringClass(), fallback);
     }
 
     private static String label(CommandLine.Model.OptionSpec option) {

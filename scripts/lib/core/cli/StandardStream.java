@@ -1,19 +1,12 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.*;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
-import java.io.File;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.util.*;
-import java.util.List;
 import java.util.function.*;
-import java.util.function.BooleanSupplier;
 
 /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
 public final class StandardStream extends PrintWriter implements BooleanSupplier {

@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.nio.file.*;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -27,7 +25,6 @@ public final class LocalProcess {
 
     private static final long KILL_AFTER_MS = 4_000;
     private static final long GIVE_UP_AFTER_MS = 15_000;
-    private static final Duration START_TIME_TOLERANCE = Duration.ofSeconds(2);
 
     private LocalProcess() {}
 
@@ -61,33 +58,6 @@ public final class LocalProcess {
             return ticks.toString();
         }
         return process.info().startInstant().map(Instant::toString).orElseGet(() -> "unknown-" + UUID.randomUUID());
-    }
-
-    /**
-     * Returns true if a process is the JVM that was started with this argument at the recorded time. Use this only if
-     * no start ticks are known.
-     */
-    public static boolean isRecordedJvm(ProcessHandle process, String argument, String recordedStart) {
-        ProcessHandle.Info info = process.info();
-        if (info.startInstant().isEmpty()) {
-            return false;
-        }
-
-        Instant start = info.startInstant().get();
-        if (OperatingSystem.IS_WINDOWS) {
-            // Java can't read another process's arguments here, but Windows never changes a recorded creation time.
-            return start.toString().equals(recordedStart)
-                    && info.command().orElse("").endsWith("java.exe");
-        }
-
-        try {
-            Duration difference =
-                    Duration.between(start, Instant.parse(recordedStart)).abs();
-            return difference.compareTo(START_TIME_TOLERANCE) < 0
-                    && info.commandLine().orElse("").contains(argument);
-        } catch (DateTimeParseException notOurs) {
-            return false;
-        }
     }
 
     /** The result is empty if the process has exited or belongs to another user, or if the system has no /proc. */

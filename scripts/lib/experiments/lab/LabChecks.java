@@ -16,7 +16,9 @@ import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.UncheckedTrafficWriter;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -113,7 +115,7 @@ public final class LabChecks {
     private void checkOtherTraffic(String ledgerName) throws Exception {
         LabTransactions.checkLedger(connection("check-delivery"), journal, folder.file(ledgerName), verdict);
 
-        List<String> sentences = ResultWriter.emit(
+        List<String> sentences = UncheckedTrafficWriter.emit(
                 UncheckedTraffic.find(List.of(file(ledgerName))), journal.words, connection("check-delivery"));
         sentences.forEach(journal::line);
         verdict.unchecked.addAll(sentences);
@@ -237,7 +239,7 @@ public final class LabChecks {
         ReplicaVerdict replicas = passed.isPresent()
                 ? passed.get()
                 : new ReplicaCheck(common, common, COMPARED_TOPICS, cluster.settings.dataDir()).compareAll();
-        ResultWriter.emit(replicas, common);
+        ReplicaResultWriter.emit(replicas, common);
         verdict.replicas = replicas;
         replicas.findings().forEach(finding -> journal.line(finding.sentence()));
         journal.say("check-replicas.counts", replicas.same(), replicas.replicas());

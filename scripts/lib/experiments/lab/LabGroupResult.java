@@ -7,9 +7,9 @@ import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
@@ -37,7 +37,7 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
     }
 
     Result result() {
-        return Verdict.worst(verdicts);
+        return VerdictRule.of(verdicts).result();
     }
 
     boolean hasFailed() {
@@ -95,9 +95,9 @@ record LabGroupResult(List<? extends Verdict<?>> verdicts) {
     /** Adds the result to verdict.json. */
     void addTo(EventFields json) {
         if (verdicts.get(0) instanceof ProcessingVerdict processing) {
-            json.with("processing", ResultWriter.fields(processing));
+            json.with("processing", processing.storedFields());
         } else {
-            json.with("consumers", verdicts.stream().map(ResultWriter::fields).toList());
+            json.with("consumers", verdicts.stream().map(Verdict::storedFields).toList());
         }
     }
 }

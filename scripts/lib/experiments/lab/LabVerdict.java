@@ -20,7 +20,6 @@ import scripts.lib.checks.delivery.LoadVerdict;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.JUnitReport;
@@ -317,16 +316,16 @@ public final class LabVerdict extends RunVerdict {
         }
         if (delivery != null) delivery.addTo(json, acks, words);
         program.ifPresent(own -> json.with("program", own.fields()));
-        if (word != null) json.with("word", ResultWriter.fields(word));
+        if (word != null) json.with("word", word.storedFields());
         if (readers != null)
             json.with(
                     "readers",
-                    readers.verdicts().stream().map(ResultWriter::fields).toList());
+                    readers.verdicts().stream().map(Verdict::storedFields).toList());
         if (group != null) group.addTo(json);
         if (!transactions.isEmpty()) {
             json.with(
                     "transactions",
-                    transactions.stream().map(ResultWriter::fields).toList());
+                    transactions.stream().map(Verdict::storedFields).toList());
         }
         if (!unchecked.isEmpty()) {
             json.with("unchecked", List.copyOf(unchecked));

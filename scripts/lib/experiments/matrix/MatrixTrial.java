@@ -200,7 +200,7 @@ final class MatrixTrial {
         ProcessingVerdict verdict = ProcessingChecker.check(ResultWriter.recordingIn(common), List.of(ledger.toFile()));
         verdict.requireNotInterrupted();
         if (verdict.hasFailed()) { // the mode promises that this does not happen
-            keep(ledger, Result.FAIL, List.of(ResultWriter.fields(verdict).asMap()));
+            keep(ledger, Result.FAIL, List.of(verdict.storedFields().asMap()));
         }
         return result(plan, measured, verdict, tookMs());
     }

@@ -3,7 +3,8 @@
 package scripts.lib.faults.power;
 
 import java.time.Duration;
-import picocli.CommandLine.*;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.InputParser;
 
 /**

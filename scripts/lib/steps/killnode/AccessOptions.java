@@ -4,11 +4,12 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 
 /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
 public class AccessOptions {
-    public static final String HEADING = "Access to the nodes";
 
+    @HelpLayout.Group("Access to the nodes")
     @Option(
             names = "--runtime",
             paramLabel = "auto|embedded|docker|external",

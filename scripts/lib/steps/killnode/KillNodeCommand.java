@@ -94,7 +94,7 @@ public class KillNodeCommand implements Callable<Integer> {
                     + " offline, or the impact is unknown.")
     boolean force;
 
-    @Mixin(name = AccessOptions.HEADING)
+    @Mixin
     AccessOptions accessOptions = new AccessOptions();
 
     @Mixin

@@ -25,17 +25,14 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.WindowsAcl;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RecordedProcess;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /** A local node, as its node.json describes it. */
 final class NodeProcess {
     private static final int GROUP_WRITE = 0020;
     private static final int OTHERS_WRITE = 0002;
-
-    // These are positions in /proc/PID/stat, counted from the field after the name of the process.
-    private static final int STAT_STATE = 0;
-    private static final int STAT_THREADS = 17;
-    private static final int STAT_START_TICKS = 19;
 
     private final Path directory;
     final Map<String, Object> fields;
@@ -51,7 +48,7 @@ final class NodeProcess {
 
     void signal(String... signals) throws IOException {
         for (String signal : signals) {
-            Optional<ProcessHandle> process = find();
+            Optional<ProcessHandle> process = RecordedProcess.find(fields);
             if (process.isPresent()) {
                 OperatingSystem.signal(process.get(), signal);
             }
@@ -72,7 +69,7 @@ final class NodeProcess {
                 OperatingSystem.ignoringTerminalSignals(command), new File((String) fields.get("log")));
         fields.put("pid", process.pid());
         fields.put("started", Instant.now().toString());
-        fields.putAll(identity(process.toHandle()));
+        fields.putAll(RecordedProcess.identity(process.toHandle()));
         Utils.delete(directory.resolve("power-cut").toFile());
     }
 
@@ -83,7 +80,7 @@ final class NodeProcess {
     }
 
     Target.State state() {
-        if (find().isEmpty()) {
+        if (RecordedProcess.find(fields).isEmpty()) {
             return Target.State.DOWN;
         }
         if (fields.get("fault") instanceof Map<?, ?> fault) {
@@ -114,44 +111,6 @@ final class NodeProcess {
         }
     }
 
-    /** The process ID alone isn't enough, because another process may have reused it. */
-    private Optional<ProcessHandle> find() {
-        return ProcessHandle.of(((Number) fields.get("pid")).longValue()).filter(process -> {
-            Map<String, Object> identity = identity(process);
-            if (!identity.isEmpty() && fields.entrySet().containsAll(identity.entrySet())) {
-                return true;
-            }
-
-            // An earlier release didn't record the ticks, but the command names the node's directory.
-            String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
-            String command = String.valueOf(fields.get("command"));
-            return fields.get("startTicks") == null && command.endsWith(", " + arguments + "]");
-        });
-    }
-
-    /**
-     * Returns the boot ID and the start time in ticks, which a clock change doesn't affect. Without /proc, it
-     * returns the start time that the kernel recorded. The map is empty if the process has exited or can't be
-     * inspected.
-     */
-    private static Map<String, Object> identity(ProcessHandle process) {
-        try {
-            // The name of the process is in parentheses, and may contain spaces.
-            String line = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-            String[] stat = line.substring(line.lastIndexOf(')') + 2).split(" ");
-
-            // A killed node is a zombie until it is reaped, but it holds its ports until its last thread has ended.
-            if (stat[STAT_STATE].equals("Z") && stat[STAT_THREADS].equals("1")) {
-                return Map.of();
-            }
-            String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-            return Map.of("startTicks", JSON.std.anyFrom(stat[STAT_START_TICKS]), "bootId", bootId.strip());
-        } catch (IOException notLinux) {
-            Optional<Instant> started = process.info().startInstant();
-            return started.isPresent() ? Map.of("started", started.get().toString()) : Map.of();
-        }
-    }
-
     /** The file names a command to run and a process to signal, so other users must be unable to change it. */
     private void requirePrivate(Path path) throws IOException {
         if (WindowsAcl.governs(path)) {
@@ -166,8 +125,7 @@ final class NodeProcess {
         int mode = (int) file.get("mode");
 
         // In a directory that kraft-lab has marked, the group's write access comes from the umask, and is removed.
-        boolean isMarked = directory.toFile().list((parent, name) -> name.startsWith(".kraft-lab")).length > 0;
-        int forbidden = isMarked ? OTHERS_WRITE : OTHERS_WRITE | GROUP_WRITE;
+        int forbidden = OwnFiles.isNode(directory) ? OTHERS_WRITE : OTHERS_WRITE | GROUP_WRITE;
         if ((boolean) file.get("isSymbolicLink") || !file.get("uid").equals(user) || (mode & forbidden) != 0) {
             String rules = "must not be writable by other users, and must not be a symbolic link.";
             throw new Exit(REFUSED, path + " must be owned by you, " + rules);

@@ -11,11 +11,13 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Declares the keys, values and headers of the records. */
 class ContentOptions {
+    @HelpLayout.Group("Record contents")
     @Option(
             names = "--record-size",
             paramLabel = "BYTES",

@@ -13,9 +13,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.cli.HelpLayout;
 
 /** Declares the topic and the clients of a load test. find-max-rate and compare-settings have these options too. */
 public class LoadOptions {
+    @HelpLayout.Group("Load")
     @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
     String topic;
 
@@ -31,10 +33,10 @@ public class LoadOptions {
     @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
     int consumers = 1;
 
-    @Mixin(name = "Record contents")
+    @Mixin
     ContentOptions content = new ContentOptions();
 
-    @Mixin(name = "Producer settings")
+    @Mixin
     ProducerOptions producer = new ProducerOptions();
 
     @CommandLine.Spec

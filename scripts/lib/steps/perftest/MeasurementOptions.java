@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 
 /** Declares the SLOs, and how the measurements are reported. */
 class MeasurementOptions {
+    @HelpLayout.Group("Measurement")
     @Option(
             names = "--slo",
             split = ",",

@@ -78,10 +78,10 @@ public class PerfTestCommand implements Callable<Integer> {
                     + " the time in the form 14:05 or 2026-01-01T14:05Z.")
     Instant startAt;
 
-    @Mixin(name = "Load")
+    @Mixin
     LoadOptions load = new LoadOptions();
 
-    @Mixin(name = "Measurement")
+    @Mixin
     MeasurementOptions measurement = new MeasurementOptions();
 
     @Mixin

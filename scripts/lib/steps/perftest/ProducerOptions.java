@@ -3,9 +3,11 @@ package scripts.lib.steps.perftest;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 
 /** Declares the producer's properties and transactions. */
 class ProducerOptions {
+    @HelpLayout.Group("Producer settings")
     @Option(
             names = "--command-property",
             arity = "1..*",

@@ -19,6 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.ConnectionOptions;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Numbers;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.ReleasablePipe;
@@ -74,10 +75,11 @@ public class ResilientProducerCommand implements Callable<Integer> {
                     + " producers.")
     int producers = 1;
 
-    @Mixin(name = "Producer settings")
+    @Mixin
     ProducerOptions producer = new ProducerOptions();
 
     static class ProducerOptions {
+        @HelpLayout.Group("Producer settings")
         @Option(
                 names = "--acks",
                 paramLabel = "0|1|all",
@@ -110,10 +112,11 @@ public class ResilientProducerCommand implements Callable<Integer> {
         List<String> commandProperties = List.of();
     }
 
-    @Mixin(name = "Ledger")
+    @Mixin
     LedgerOptions ledger = new LedgerOptions();
 
     static class LedgerOptions {
+        @HelpLayout.Group("Ledger")
         @Option(
                 names = "--ledger",
                 paramLabel = "FILE",

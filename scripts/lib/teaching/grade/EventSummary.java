@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import scripts.lib.checks.stored.ResultReader;
-import scripts.lib.checks.stored.StoredNames;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.VerdictRule;
@@ -112,7 +111,7 @@ final class EventSummary {
 
     /** Returns the events of the type in which this check stores its result. */
     List<Event> checks(Check check) {
-        return checksByType.getOrDefault(StoredNames.eventTypeOf(check), List.of());
+        return checksByType.getOrDefault(check.eventType, List.of());
     }
 
     /** Returns the worst result of any check, or nothing if no check has one. */

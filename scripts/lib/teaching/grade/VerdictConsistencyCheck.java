@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.checks.stored.ResultReader;
-import scripts.lib.checks.stored.StoredNames;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.Event;
@@ -162,7 +161,7 @@ final class VerdictConsistencyCheck {
             addDisagreement("lost", subject, check.whole("lost"));
         }
 
-        String readField = check.type().equals(StoredNames.eventTypeOf(Check.LOAD)) ? "found" : "read";
+        String readField = check.type().equals(Check.LOAD.eventType) ? "found" : "read";
         boolean isBuiltInProducer = check.has("acknowledged") && check.has(readField) && !check.has("clients");
         if (isBuiltInProducer && passed && check.whole(readField) < check.whole("acknowledged")) {
             addDisagreement("read", subject, check.whole(readField), check.whole("acknowledged"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,17 @@ class StepScreensTest {
             EXIT 0\
             """, screen("", Guess.class, args));
         assertEquals("EXIT 0", screen(" 2>&1 | cat", Guess.class, args));
+    }
+
+    @Tag("slow")
+    @Test
+    void guessConfirmsAGuessInANotebook() throws Exception {
+        String events = "--events=" + directory.resolve("events.jsonl");
+
+        TestCluster.Child guess = TestCluster.child(Map.of("JPY_PARENT_PID", "1"), Guess.class, "lost=0", events);
+
+        assertEquals(0, guess.awaitExit());
+        assertTrue(guess.text().contains("Noted: 0 acknowledged records will be lost."), guess.text());
     }
 
     @Tag("slow")

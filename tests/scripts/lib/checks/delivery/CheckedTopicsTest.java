@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.UncheckedTrafficWriter;
 import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.JUnitReport.TestCase;
 import scripts.lib.checks.verdict.Verdict;
@@ -225,7 +226,7 @@ class CheckedTopicsTest extends LedgerFixture {
                 List.of(
                         "The commits of group g weren't checked for partitions that it didn't read through the proxy.",
                         "The program's input wasn't compared with its output."),
-                ResultWriter.emit(UncheckedTraffic.find(witnessLedgers()), Diagnosis.ENGLISH, command));
+                UncheckedTrafficWriter.emit(UncheckedTraffic.find(witnessLedgers()), Diagnosis.ENGLISH, command));
         assertEquals(List.of("unchecked", "unchecked"), command.eventTypes);
     }
 

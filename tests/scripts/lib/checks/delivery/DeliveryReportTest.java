@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.stored.ResultWriter;
 
 /** Tests the sentences, tables and JSON fields that report the result of a delivery check. */
 class DeliveryReportTest extends LedgerFixture {
@@ -41,7 +40,7 @@ class DeliveryReportTest extends LedgerFixture {
         assertEquals(List.of(), verdict.notices());
         assertEquals("", verdict.limits());
         for (String field : List.of("lostFrom", "lostTo", "permitted", "clients", "reasons")) {
-            assertFalse(ResultWriter.fields(verdict).asMap().containsKey(field), field);
+            assertFalse(verdict.storedFields().asMap().containsKey(field), field);
         }
 
         List<List<String>> tables = verdict.tables().stream()
@@ -136,7 +135,7 @@ class DeliveryReportTest extends LedgerFixture {
                 "cause=leader-alone, of=lost, records=1",
                 json(verdict, "reasons").toString());
         assertContains("acks=1", verdict.reasons().get(0).describeWithoutCount(Diagnosis.ENGLISH));
-        assertFalse(ResultWriter.fields(verdict).asMap().containsKey("permitted"));
+        assertFalse(verdict.storedFields().asMap().containsKey("permitted"));
     }
 
     @Test

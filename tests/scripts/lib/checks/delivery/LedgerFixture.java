@@ -13,7 +13,6 @@ import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.log.ModelledTopic.Log;
 import scripts.lib.checks.log.ModelledTopic.Row;
 import scripts.lib.checks.log.TopicReader;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.util.Checksum;
 
@@ -85,7 +84,7 @@ abstract class LedgerFixture extends CheckerFixture {
 
     /** Returns the values of some JSON fields, with null for a field that is absent. */
     static List<Object> json(Verdict<?> verdict, String... names) {
-        return Stream.of(names).map(ResultWriter.fields(verdict).asMap()::get).toList();
+        return Stream.of(names).map(verdict.storedFields().asMap()::get).toList();
     }
 
     static void assertContains(String expected, String text) {

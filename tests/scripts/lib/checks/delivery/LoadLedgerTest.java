@@ -11,7 +11,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.CheckDelivery;
 import scripts.lib.checks.log.ModelledTopic;
-import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.steps.perftest.RangeLedger;
@@ -389,15 +389,18 @@ class LoadLedgerTest {
         log(lost, 1);
         LoadVerdict pass = whole.verdict(), fail = lost.verdict(), incomplete = unseen.verdict();
         assertEquals(List.of(0, 13, 14), List.of(pass.exitCode(), fail.exitCode(), incomplete.exitCode()));
-        assertEquals(0, Verdict.exitCode(List.of(producer(true, true), pass)));
-        assertEquals(13, Verdict.exitCode(List.of(producer(true, true), fail)), "the load's loss fails the lab");
-        assertEquals(13, Verdict.exitCode(List.of(producer(false, true), incomplete)));
-        assertEquals(14, Verdict.exitCode(List.of(producer(true, true), incomplete)));
+        assertEquals(0, VerdictRule.of(List.of(producer(true, true), pass)).exitCode());
+        assertEquals(
+                13, VerdictRule.of(List.of(producer(true, true), fail)).exitCode(), "the load's loss fails the lab");
+        assertEquals(
+                13, VerdictRule.of(List.of(producer(false, true), incomplete)).exitCode());
+        assertEquals(
+                14, VerdictRule.of(List.of(producer(true, true), incomplete)).exitCode());
         assertEquals(
                 14,
-                Verdict.exitCode(List.of(producer(false, false), pass)),
+                VerdictRule.of(List.of(producer(false, false), pass)).exitCode(),
                 "nothing was acknowledged to the producer");
-        assertEquals(13, Verdict.exitCode(List.of(producer(false, false), fail)));
+        assertEquals(13, VerdictRule.of(List.of(producer(false, false), fail)).exitCode());
     }
 
     @Test

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.log.ModelledTopic.Row;
-import scripts.lib.checks.stored.ResultWriter;
 
 /** Runs the check of a load test through the topic reader, and tests how it reports the result. */
 class LoadReportTest extends LedgerFixture {
@@ -36,7 +35,7 @@ class LoadReportTest extends LedgerFixture {
                 List.of("pass", 2L, 4L, 6L, 3L), json(verdict, "verdict", "found", "failed", "unresolved", "read"));
         assertEquals("the check found all of the load test's 2 acknowledged records in t", verdict.headline());
         assertEquals("t contains 2 of 2 acknowledged records from the perf runs a, b", verdict.sentence());
-        assertFalse(ResultWriter.fields(verdict).asMap().containsKey("reasons"));
+        assertFalse(verdict.storedFields().asMap().containsKey("reasons"));
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Result;
@@ -12,6 +13,8 @@ import scripts.lib.checks.verdict.Verdict;
 
 /** Builds verdicts with given results, for tests of the code that reports them. */
 public final class PlantedVerdicts {
+    private static final FaultWindow FAULT = new FaultWindow(1, "kill", 1_800_000_000_000L, 1_800_000_009_000L);
+
     private PlantedVerdicts() {}
 
     /** Returns a verdict for ten acknowledged records, of which the given number were lost. */
@@ -67,15 +70,18 @@ public final class PlantedVerdicts {
         ClientSettings client = isWitnessed ? new ClientSettings("librdkafka 2.3", "1", false) : null;
         Evidence producer = new Evidence(
                 "1", client, outcome.findings().counts(), Evidence.Unacknowledged.NONE, 0, PowerLoss.HARMLESS);
-        long read = acknowledged - outcome.findings().of(Anomaly.LOST);
+        long lost = outcome.findings().of(Anomaly.LOST);
+        long read = acknowledged - lost;
 
         return new DeliveryVerdict(
                 outcome,
                 new DeliveryVerdict.Scope(topic, List.of("r/p"), new WitnessedClients(List.of(producer), false)),
                 new ProducerLedger.Counts(acknowledged, 1, 2, 3),
                 new DeliveryVerdict.LogCounts(read, 4, 5, 0, 0, 0),
-                new LongSummaryStatistics(),
-                Map.of());
+                lost == 0
+                        ? new LongSummaryStatistics()
+                        : LongStream.of(FAULT.at(), FAULT.at() + lost).summaryStatistics(),
+                lost == 0 ? Map.of() : Map.of(FAULT, lost));
     }
 
     /** Returns a verdict for a load test that lost no records. */

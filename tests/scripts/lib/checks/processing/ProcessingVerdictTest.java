@@ -7,7 +7,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.clients.group.ProcessingMode;
 
@@ -51,7 +50,7 @@ class ProcessingVerdictTest {
         group.processed("m-1", 20, 24);
         group.committed = 20;
 
-        Map<String, Object> fields = ResultWriter.fields(group.check()).asMap();
+        Map<String, Object> fields = group.check().storedFields().asMap();
 
         assertEquals(20L, fields.get("committed"));
         assertEquals(25L, fields.get("processed"));
@@ -110,7 +109,7 @@ class ProcessingVerdictTest {
         group.committed("m-1", 0);
         group.work(0, 29);
 
-        Map<String, Object> fields = ResultWriter.fields(group.check()).asMap();
+        Map<String, Object> fields = group.check().storedFields().asMap();
 
         assertEquals(1L, fields.get("lostSince"));
         assertEquals(0L, fields.get("backwards"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.checks.log.PlantedPartition;
-import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.core.cli.Cli;
 
 /** Runs the whole check on replicas with known differences, both on disk and on mock brokers. */
@@ -65,7 +65,7 @@ class ReplicaCheckTest {
 
     private String check(String... topics) throws Exception {
         verdict = new ReplicaCheck(cluster.common, cluster.common, List.of(topics), directory).compareAll();
-        ResultWriter.emit(verdict, cluster.common);
+        ReplicaResultWriter.emit(verdict, cluster.common);
         return verdict.verdict()
                 + verdict.findings().stream()
                         .map(finding -> ": node " + finding.node() + " " + finding.kind() + " at " + finding.offset())

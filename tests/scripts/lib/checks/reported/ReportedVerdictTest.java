@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.core.util.Guarantee;
 
 /** Tests that every form of a verdict distinguishes a loss from a duplicate, and names the record. */
@@ -31,8 +30,8 @@ class ReportedVerdictTest {
         ReportedVerdict verdict = check("a a lost", "a");
         Map<String, Object> example = verdict.outcome().findings().examples().get(0);
 
-        assertEquals(false, ResultWriter.fields(verdict).asMap().get("onlyDuplicates"));
-        assertFalse(ResultWriter.fields(verdict).asMap().containsKey("group"));
+        assertEquals(false, verdict.storedFields().asMap().get("onlyDuplicates"));
+        assertFalse(verdict.storedFields().asMap().containsKey("group"));
         assertEquals("record lost in line 3 of the program's output", verdict.describeExample(example));
         assertTrue(
                 verdict.tables().get(0).lines().anyMatch(row -> row.matches(".* lost +3 +- *")),

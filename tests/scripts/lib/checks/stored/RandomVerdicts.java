@@ -41,14 +41,33 @@ public final class RandomVerdicts {
     public RandomVerdicts(Random random, double troubleRate) {
         this.random = random;
         this.troubleRate = troubleRate;
+
+        // The first value is nearly the same for all small seeds, so the first verdict would never vary with it.
+        random.nextLong();
+    }
+
+    List<Verdict<?>> ofEachCheck() {
+        return List.of(
+                delivery("a"),
+                load("b"),
+                processing("c"),
+                consumers("d"),
+                reportedAsStored("e"),
+                reportedAsProcessed("f"),
+                topic("g"),
+                transactions("h"));
     }
 
     public DeliveryVerdict delivery(String topic) {
-        boolean isIdempotent = random.nextBoolean();
         Findings<Anomaly> findings = findings(EnumSet.allOf(Anomaly.class));
+        if (findings.of(Anomaly.LOST) > 0 && random.nextBoolean()) {
+            // A producer without idempotence is permitted these, even if the loss fails the check.
+            findings.count(Anomaly.DUPLICATE, 1);
+        }
         boolean isComplete = findings.found(EnumSet.of(Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.ABORTED)::contains)
                 .isEmpty();
 
+        boolean isIdempotent = random.nextBoolean();
         var outcome = outcome(findings, kind -> kind.fails(isIdempotent), reasons(), isComplete);
         return PlantedVerdicts.of(outcome, topic, records(), random.nextBoolean());
     }
@@ -136,7 +155,7 @@ public final class RandomVerdicts {
         Findings<K> findings = new Findings<>(kinds);
         int kindsFound = hasTrouble() ? 1 + random.nextInt(3) : 0;
         for (int i = 0; i < kindsFound; i++) {
-            findings.count(oneOf(List.copyOf(kinds)), 1 + random.nextInt(MAX_FINDINGS));
+            findings.count(oneOf(List.copyOf(kinds)), 0, 1 + random.nextInt(MAX_FINDINGS));
         }
         return findings;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,26 +32,21 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventFields;
+import support.Repository;
 import support.TestCluster;
 
 /** Tests that a result survives being stored, and how the results of earlier releases are read. */
 class StoredResultTest {
     private static final int SEEDS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "500"));
+    private static final int SEEDS_FOR_EVERY_SHAPE = 500;
 
     @Test
     void aResultIsTheSameAfterItWasWrittenAndRead() throws Exception {
         Set<String> covered = new HashSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             RandomVerdicts random = new RandomVerdicts(new Random(seed), 0.5);
-            List<Verdict<?>> verdicts = List.of(
-                    random.delivery("a"),
-                    random.load("b"),
-                    random.processing("c"),
-                    random.consumers("d"),
-                    random.reportedAsStored("e"),
-                    random.reportedAsProcessed("f"),
-                    random.topic("g"),
-                    random.transactions("h"));
+            List<Verdict<?>> verdicts = random.ofEachCheck();
             ReplicaVerdict replicas = random.replicas();
 
             List<CheckResult> written = new ArrayList<>();
@@ -63,11 +60,31 @@ class StoredResultTest {
         assertEquals(Check.values().length * Result.values().length, covered.size(), covered.toString());
     }
 
+    /** The file lists the released fields of each check, in their order. */
+    @Test
+    void everyVerdictStoresItsReleasedFields() throws Exception {
+        Set<String> shapes = new TreeSet<>();
+        for (int seed = 0; seed < SEEDS_FOR_EVERY_SHAPE; seed++) {
+            RandomVerdicts random = new RandomVerdicts(new Random(seed), 0.5);
+            random.ofEachCheck()
+                    .forEach(verdict -> shapes.add(describe(verdict.checkResult(), verdict.storedFields())));
+            ReplicaVerdict replicas = random.replicas();
+            shapes.add(describe(replicas.checkResult(), replicas.storedFields()));
+        }
+
+        assertEquals(
+                Files.readAllLines(Repository.ROOT.resolve("tests/released/verdict-fields.txt")), List.copyOf(shapes));
+    }
+
+    private static String describe(CheckResult result, EventFields stored) {
+        return result.check().eventType + ": " + String.join(" ", stored.asMap().keySet());
+    }
+
     private static List<CheckResult> writeAndRead(List<Verdict<?>> verdicts, ReplicaVerdict replicas) throws Exception {
         List<Map<String, Object>> events = new ArrayList<>();
         Session session = new Cli.Common().forStep("check-delivery", TestCluster.quiet(), events::add);
         verdicts.forEach(ResultWriter.recordingIn(session)::conclude);
-        ResultWriter.emit(replicas, session);
+        ReplicaResultWriter.emit(replicas, session);
 
         List<CheckResult> read = new ArrayList<>();
         for (Map<String, Object> event : events) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
 
 /** Tests the JUnit XML that CI servers read, using stub verdicts. */
 class JUnitReportTest {
@@ -46,6 +47,11 @@ class JUnitReportTest {
 
     /** A verdict that is incomplete if it has any reasons. An empty reason isn't included in the outcome. */
     private record StubVerdict(Map<Kind, Integer> counts, String... incompleteReasons) implements Verdict<Kind> {
+        @Override
+        public EventFields storedFields() {
+            return new StoredFields(this).findings().toEvent();
+        }
+
         @Override
         public Outcome<Kind> outcome() {
             Findings<Kind> findings = new Findings<>(EnumSet.allOf(Kind.class));

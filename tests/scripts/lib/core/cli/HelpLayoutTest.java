@@ -59,7 +59,7 @@ class HelpLayoutTest {
         @Option(names = "--secret", hidden = true, description = "Hidden.")
         boolean secret;
 
-        @Mixin(name = "Nodes")
+        @Mixin
         NodeOptions nodes = new NodeOptions();
 
         @Mixin
@@ -69,8 +69,8 @@ class HelpLayoutTest {
         boolean continues;
     }
 
-    /** Options that come from a standalone script are grouped by the name of their mixin. */
     static class NodeOptions {
+        @HelpLayout.Group("Nodes")
         @Option(names = "--node", paramLabel = "ID", description = "The node.")
         int node;
     }
@@ -85,7 +85,7 @@ class HelpLayoutTest {
     @Test
     void laysOutExamplesAndGroupsOfOptions() {
         CommandLine line = new CommandLine(new Demo());
-        new LibraryHelp().install(line);
+        new HelpLayout().install(line);
 
         assertEquals("""
             Examples:

@@ -121,8 +121,8 @@ class LabConsumersTest {
         Path ledger = directory.resolve(records + ".jsonl");
         runGroup(ledger, records, null);
 
-        return ResultWriter.fields(
-                        ProcessingChecker.check(ResultWriter.recordingIn(connection()), List.of(ledger.toFile())))
+        return ProcessingChecker.check(ResultWriter.recordingIn(connection()), List.of(ledger.toFile()))
+                .storedFields()
                 .asMap();
     }
 
@@ -133,7 +133,7 @@ class LabConsumersTest {
         LabConsumers consumers = runGroup(directory.resolve("own.jsonl"), records, command);
 
         var verdicts = consumers.own().orElseThrow().check(connection(), PowerLoss.HARMLESS);
-        return ResultWriter.fields(verdicts.get(0)).asMap();
+        return verdicts.get(0).storedFields().asMap();
     }
 
     /** Runs one lab's consumer group while records are produced. A null program selects the built-in group. */

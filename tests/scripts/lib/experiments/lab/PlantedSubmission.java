@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import scripts.lib.checks.delivery.PlantedVerdicts;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -132,7 +131,7 @@ public final class PlantedSubmission {
     }
 
     private static void addVerdictEvent(PlantedRun run, String type, Verdict<?> verdict) {
-        run.event(100, "check", type, ResultWriter.fields(verdict).toArray());
+        run.event(100, "check", type, verdict.storedFields().toArray());
     }
 
     private void writeLedgers(Path directory, List<Map<String, Object>> acks) throws IOException {

@@ -30,6 +30,7 @@ import picocli.CommandLine;
 import scripts.Grade;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.stored.RandomVerdicts;
+import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
@@ -126,7 +127,7 @@ class RandomizedPresentationTest {
             }
 
             verdict.replicas = checks.replicas();
-            ResultWriter.emit(verdict.replicas, events);
+            ReplicaResultWriter.emit(verdict.replicas, events);
             checkWords.add(verdict.replicas.verdict());
         }
 

@@ -37,7 +37,6 @@ import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Result;
@@ -492,7 +491,7 @@ class RunOutputConsistencyTest {
         }
 
         private void addVerdictEvent(String type, Verdict<?> verdict) {
-            fixture.run.event(100, "check", type, ResultWriter.fields(verdict).toArray());
+            fixture.run.event(100, "check", type, verdict.storedFields().toArray());
         }
 
         /** Writes all outputs with the same code that a real lab uses at the end of a run. */

@@ -97,11 +97,11 @@ class WrittenReasonsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lab.ipynb", "lab-ru.ipynb"})
+    @ValueSource(strings = {"examples/lab.ipynb", "examples/lab-ru.ipynb", "tests/released/cfab036/lab.ipynb"})
     void readsReasonsFromJupyter(String name) throws Exception {
         String insertedCell = "{\"cell_type\":\"markdown\",\"id\":\"8f3a\",\"source\":\"Inserted.\"},";
-        String filled = template(name)
-                .replaceFirst("\\):\"", "): In the cell.\"")
+        String filled = Files.readString(Repository.ROOT.resolve(name))
+                .replaceFirst("(?s)(\"cell-15\".*?\\):)\"", "$1 In the cell.\"")
                 .replaceFirst("\\{[^{}]*\"cell-20\"", insertedCell + "$0");
 
         assertEquals(List.of("In the cell.", "Inserted.", "", ""), texts(name, filled));

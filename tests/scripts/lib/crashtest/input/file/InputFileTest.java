@@ -169,8 +169,8 @@ class InputFileTest {
     void theLayoutOfALargeArrayDoesNotMatter(String separator) throws IOException {
         // The lengths differ, so that the pieces of a line end at every position of an event.
         List<String> events = IntStream.range(0, 17_000)
-                .mapToObj(
-                        number -> "{\"text\":\"" + "x".repeat(990 + number % 23) + "\"" + ",\"n\":{id}".repeat(9) + "}")
+                .mapToObj(number ->
+                        "{\"text\":\"" + "x".repeat(990 + number % 23) + "\",\"n\":[0" + ",{id}".repeat(9) + "]}")
                 .toList();
 
         InputFile file = read("[" + String.join(separator, events) + "]");

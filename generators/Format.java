@@ -96,6 +96,9 @@ class Format implements Callable<Integer> {
                 update(Pom.FILE, Files.readString(Pom.FILE), Pom.generate());
             } else {
                 cache.keepEarlierEntries();
+                if (files.stream().anyMatch(file -> isBelow("scripts", file)) && Files.isDirectory(SourceLists.LISTS)) {
+                    SourceLists.findOutdated().forEach(this::reportStale);
+                }
             }
         } catch (BadSourceException e) {
             cache.keepEarlierEntries();
@@ -124,17 +127,21 @@ class Format implements Callable<Integer> {
         for (StandaloneScript script : scripts) {
             if (files.isEmpty() || files.stream().anyMatch(file -> isSameFile(script.file(), file))) {
                 assemble(script, cache);
-            } else if (files.stream().anyMatch(Format::isLibrarySource) && isStale(script, cache)) {
-                String message = "%s is out of date. To update it, run './jbang format' without a file.%n";
-                spec.commandLine().getErr().printf(message, script.file());
+            } else if (files.stream().anyMatch(file -> isBelow("scripts/lib", file)) && isStale(script, cache)) {
+                reportStale(script.file());
             }
         }
     }
 
-    private static boolean isLibrarySource(Path file) {
-        return file.toAbsolutePath()
-                .normalize()
-                .startsWith(Path.of("scripts", "lib").toAbsolutePath());
+    /** Reports a generated file that the command line hasn't named, and that therefore stays as it is. */
+    private void reportStale(Path generated) {
+        changed.add(generated);
+        String message = "%s is out of date. To update it, run './jbang format' without a file.%n";
+        spec.commandLine().getErr().printf(message, generated);
+    }
+
+    private static boolean isBelow(String directory, Path file) {
+        return file.toAbsolutePath().normalize().startsWith(Path.of(directory).toAbsolutePath());
     }
 
     private static boolean isStale(StandaloneScript script, FormatCache cache) throws Exception {

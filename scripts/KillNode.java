@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 210d9008
+// The formatter notices an edit by this checksum: e809d760
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -6826,6 +6826,11 @@ public class KillNode implements Callable<Integer> {
 
     /** Decides whether a process is still the one that a node.json describes, and may therefore get its signals. */
     public static final class RecordedProcess {
+        /**
+         * Marks a node's process, so that another program with the node's settings as its argument isn't taken for it.
+         */
+        static final String NODE_ARGUMENT = "-Dkraft-lab.node=";
+
         // These are positions in /proc/PID/stat, counted from the field after the name of the process.
         private static final int STAT_STATE = 0;
         private static final int STAT_THREADS = 17;
@@ -6846,7 +6851,9 @@ public class KillNode implements Callable<Integer> {
                 // An earlier release didn't record the ticks, but the command names the node's directory.
                 String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
                 String command = String.valueOf(fields.get("command"));
-                return fields.get("startTicks") == null && command.endsWith(", " + arguments + "]");
+                return fields.get("startTicks") == null
+                        && arguments.contains(NODE_ARGUMENT)
+                        && command.endsWith(", " + arguments + "]");
             });
         }
 
@@ -8022,14 +8029,17 @@ public class KillNode implements Callable<Integer> {
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
-        private static final int MAX_FILE_BYTES = 16 << 20;
+        private static final int MAX_FILE_BYTES = 4 << 20;
 
         /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
         public static byte[] readSmallFile(Path file) throws IOException {
-            if (Files.size(file) > MAX_FILE_BYTES) {
-                throw new IOException("the file is larger than 16 MB. Check that you specified the right file");
+            try (InputStream in = Files.newInputStream(file)) {
+                byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+                if (bytes.length > MAX_FILE_BYTES) {
+                    throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
+                }
+                return bytes;
             }
-            return Files.readAllBytes(file);
         }
 
         /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */

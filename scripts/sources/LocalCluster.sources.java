@@ -33,5 +33,4 @@
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
-//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/util/Await.java

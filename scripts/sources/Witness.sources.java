@@ -29,6 +29,7 @@
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
+//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/options/checks/GuaranteeOption.java

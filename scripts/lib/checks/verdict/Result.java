@@ -1,19 +1,21 @@
 package scripts.lib.checks.verdict;
 
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 
 /** The verdict on a check or a run, from the best to the worst. */
 public enum Result {
-    PASS(0),
-    INCOMPLETE(Cli.INCOMPLETE),
-    FAIL(Cli.ANOMALY);
+    PASS("pass", 0),
+    INCOMPLETE("incomplete", Cli.INCOMPLETE),
+    FAIL("fail", Cli.ANOMALY);
 
     public final int exitCode;
 
-    Result(int exitCode) {
+    private final String word;
+
+    Result(String word, int exitCode) {
+        this.word = word;
         this.exitCode = exitCode;
     }
 
@@ -34,6 +36,6 @@ public enum Result {
 
     /** Returns the word for it in JSON. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return word;
     }
 }

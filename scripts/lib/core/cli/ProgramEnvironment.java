@@ -16,11 +16,13 @@ import scripts.lib.core.connection.LabCluster;
  */
 public final class ProgramEnvironment {
     private static final String CLIENT_FILE_VARIABLE = "KAFKA_COMMAND_CONFIG";
-    private static final String LIBRDKAFKA_ADDRESSES = "metadata.broker.list";
     private static final String PROTOCOL = "security.protocol";
 
-    /** A setting may have a client's prefix, as in "producer.sasl.jaas.config". */
-    private static final Pattern SECURITY_SETTING = Pattern.compile("(.*\\.)?(sasl|ssl)\\..*");
+    // A setting may have a client's prefix, as in "producer.sasl.jaas.config".
+    private static final Pattern ADDRESS_SETTING =
+            Pattern.compile("(.*\\.)?(bootstrap[.-](servers|controllers)|metadata\\.broker\\.list)");
+    private static final Pattern SECURITY_SETTING =
+            Pattern.compile("(.*\\.)?(sasl|ssl|basic\\.auth|bearer\\.auth)\\..*");
 
     private ProgramEnvironment() {}
 
@@ -56,24 +58,29 @@ public final class ProgramEnvironment {
 
         boolean isUsed =
                 tested.clientFile().filter(used -> isSameFile(used, file)).isPresent();
-        String named = settings.getProperty("bootstrap.servers", settings.getProperty(LIBRDKAFKA_ADDRESSES));
-        if (named == null) {
+        List<String> named = settings.stringPropertyNames().stream()
+                .filter(ADDRESS_SETTING.asMatchPredicate())
+                .map(settings::getProperty)
+                .toList();
+        if (named.isEmpty()) {
             return Optional.of("this run doesn't use the security settings in that file")
                     .filter(reason -> !isUsed && hasOtherSecurity(settings, tested.client()));
         }
 
         // With --bootstrap-server, the user may have chosen only some of the brokers in the file.
-        boolean isSameCluster = LabCluster.leadsTo(tested.addresses(), named)
-                || (isUsed && LabCluster.leadsTo(named, tested.addresses()));
+        boolean isSameCluster = named.stream()
+                .allMatch(addresses -> LabCluster.leadsTo(tested.addresses(), addresses)
+                        || (isUsed && LabCluster.leadsTo(addresses, tested.addresses())));
         return isSameCluster ? Optional.empty() : Optional.of("this run doesn't use the addresses in that file");
     }
 
     private static boolean hasOtherSecurity(Properties file, Properties used) {
         String protocol = used.getProperty(PROTOCOL, "PLAINTEXT");
-        return !file.getProperty(PROTOCOL, protocol).strip().equalsIgnoreCase(protocol)
-                || file.stringPropertyNames().stream()
-                        .filter(name -> SECURITY_SETTING.matcher(name).matches())
-                        .anyMatch(name -> !file.get(name).equals(used.get(name)));
+        return file.stringPropertyNames().stream()
+                .anyMatch(name -> name.endsWith(PROTOCOL)
+                        ? !file.getProperty(name).strip().equalsIgnoreCase(protocol)
+                        : SECURITY_SETTING.matcher(name).matches()
+                                && !file.get(name).equals(used.get(name)));
     }
 
     private static boolean isSameFile(Path first, Path second) {

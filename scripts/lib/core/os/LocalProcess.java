@@ -21,7 +21,7 @@ import scripts.lib.core.util.Daemons;
 /** Processes of this machine: which of them is a given one, which has a word on its command line, and their end. */
 public final class LocalProcess {
     /** Marks a node's process, so that one is found whose node.json was never written. */
-    public static final String NODE = "-Dkraft-lab.node=";
+    public static final String NODE = RecordedProcess.NODE_ARGUMENT;
 
     private static final long KILL_AFTER_MS = 4_000;
     private static final long GIVE_UP_AFTER_MS = 15_000;

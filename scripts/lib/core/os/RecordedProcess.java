@@ -12,6 +12,9 @@ import java.util.Optional;
 
 /** Decides whether a process is still the one that a node.json describes, and may therefore get its signals. */
 public final class RecordedProcess {
+    /** Marks a node's process, so that another program with the node's settings as its argument isn't taken for it. */
+    static final String NODE_ARGUMENT = "-Dkraft-lab.node=";
+
     // These are positions in /proc/PID/stat, counted from the field after the name of the process.
     private static final int STAT_STATE = 0;
     private static final int STAT_THREADS = 17;
@@ -34,7 +37,9 @@ public final class RecordedProcess {
             // An earlier release didn't record the ticks, but the command names the node's directory.
             String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
             String command = String.valueOf(fields.get("command"));
-            return fields.get("startTicks") == null && command.endsWith(", " + arguments + "]");
+            return fields.get("startTicks") == null
+                    && arguments.contains(NODE_ARGUMENT)
+                    && command.endsWith(", " + arguments + "]");
         });
     }
 

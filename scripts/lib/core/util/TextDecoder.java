@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,16 +22,19 @@ public final class TextDecoder {
     /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
     private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
 
-    private static final int MAX_FILE_BYTES = 16 << 20;
+    private static final int MAX_FILE_BYTES = 4 << 20;
 
     private TextDecoder() {}
 
     /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
     public static byte[] readSmallFile(Path file) throws IOException {
-        if (Files.size(file) > MAX_FILE_BYTES) {
-            throw new IOException("the file is larger than 16 MB. Check that you specified the right file");
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
+            }
+            return bytes;
         }
-        return Files.readAllBytes(file);
     }
 
     /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */

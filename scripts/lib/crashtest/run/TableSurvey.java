@@ -73,6 +73,8 @@ final class TableSurvey {
             return Optional.empty();
         }
 
+        giveEachKeyARecord();
+
         // Further records will repair these rows. The entry counts only if the table then proves to be keyed.
         List<Integer> missing = sink.missing().boxed().toList();
         if (!missing.isEmpty()) {
@@ -100,6 +102,15 @@ final class TableSurvey {
 
     private boolean hasFedUpdates() {
         return sink.keys().isUpdate(stage.feeder.count() - 1);
+    }
+
+    /** Whether a template creates a row can be tested only until its key has one, so this is best known early. */
+    private void giveEachKeyARecord() throws Exception {
+        int keys = sink.keys().count;
+        if (Collections.max(templates) > 1 && keys > stage.feeder.count() && keys <= 2 * stage.feeder.count()) {
+            stage.feeder.feedUpTo(keys);
+            sink.awaitCurrent();
+        }
     }
 
     private boolean keepsEveryRecord() throws Exception {

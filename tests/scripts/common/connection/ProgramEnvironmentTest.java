@@ -33,6 +33,8 @@ class ProgramEnvironmentTest {
         metadata.broker.list=localhost:1         | --command-config OTHER_FILE              | false
         client.id=no-address                     | --command-config OTHER_FILE              | true
         security.protocol=plaintext              | --command-config OTHER_FILE              | true
+        producer.bootstrap.servers=localhost:1   | --command-config OTHER_FILE              | false
+        producer.security.protocol=SSL           | --command-config OTHER_FILE              | false
         security.protocol=SSL                    | --command-config OTHER_FILE              | false
         ssl.key.password=for-another-cluster     | --command-config OTHER_FILE              | false
         ssl.key.password=for-the-tested-cluster  | -b TESTED                                | true

@@ -40,6 +40,6 @@ class SmallHeapTest {
                 arguments.replace("FILE", file.toString()).split(" "));
 
         assertEquals(Cli.USAGE, command.awaitExit(), command.text());
-        assertTrue(command.text().matches("(?s).*wrong.txt.*(16 MB|too large).*"), command.text());
+        assertTrue(command.text().matches("(?s).*wrong.txt.*(16 MB|4 MB|too large).*"), command.text());
     }
 }

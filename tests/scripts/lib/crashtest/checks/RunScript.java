@@ -3,6 +3,7 @@ package scripts.lib.crashtest.checks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import scripts.lib.crashtest.run.Families;
  */
 public final class RunScript {
     private static final Set<String> OUTPUTS = Set.of("sink", "out", "audit", "dlq", "retry");
+    private static final Map<String, Integer> KEY_COUNTS =
+            Map.of("one-key", 1, "two-keys", 2, "three-keys", 3, "twelve-keys", 12);
 
     private final List<String> options;
     private final PlantedHistory planted;
@@ -47,7 +50,10 @@ public final class RunScript {
                         plain.sink(),
                         options.contains("repeated-ids"),
                         options.contains("short-timeouts"),
-                        options.contains("one-key") ? Optional.of(1) : Optional.empty(),
+                        options.stream()
+                                .map(KEY_COUNTS::get)
+                                .filter(Objects::nonNull)
+                                .findFirst(),
                         options.contains("faultless")));
         if (options.contains("http")) {
             planted.overHttp();
@@ -129,6 +135,7 @@ public final class RunScript {
             case "look" -> new Entry.CaughtUp(inputs, rest.equals("excused"));
             case "suspended" -> new Entry.Suspended(60_000);
             case "restart" -> new Evidence.Restart(Map.of("in-0", Long.valueOf(rest)));
+            case "crash" -> new Entry.Crash(inputs, Map.of("in-0", Long.valueOf(rest)));
             case "commit-in" -> new Entry.Commit(1, "g", Map.of(rest, 1L), Instant.EPOCH);
             case "mirrored" -> new Entry.Mirrored();
             case "overdue" -> new Entry.CommitOverdue();

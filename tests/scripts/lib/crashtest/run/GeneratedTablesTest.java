@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crash-tests generated services that keep one row for each key, and compares the verdicts with their real tables. */
 class GeneratedTablesTest {
-    private static final int MAX_SHOWN_FAILURES = 20;
+    private static final int MAX_SHOWN_FAILURES = 5;
 
     @Tag("slow")
     @Tag("simulation")
@@ -33,7 +33,10 @@ class GeneratedTablesTest {
                 2_438,
                 // These lose only the records of a batch that come before its last one.
                 1_659,
-                4_330
+                4_330,
+                // These lose the first record of a key, whose template has only updated rows so far.
+                17_855,
+                19_178
             })
     void rareDesignsAgreeWithTheirOwnRows(long seed) {
         assertEquals(Optional.empty(), new GeneratedTable(Blueprint.generate(seed)).findDisagreement());

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,17 @@ class ReleasedNodeTest {
         NodeFileTest.writeNode(node.resolve("node.json"), fields);
 
         assertEquals(List.of(isNode, isNode), hasProc ? new Opinions().apply(node) : askWithoutProc());
+    }
+
+    @Test
+    void aProgramThatOnlyOpensTheNodesSettingsIsNotTheNode() throws Exception {
+        Map<String, Object> fields = copyNode("829ca37");
+        process = new ProcessBuilder("cat", "-").start();
+        fields.put("pid", process.pid());
+        fields.put("command", List.of("java", LocalProcess.NODE + node, "kafka.Kafka", "-"));
+        NodeFileTest.writeNode(node.resolve("node.json"), fields);
+
+        assertEquals(List.of(false, false), new Opinions().apply(node));
     }
 
     private Object askWithoutProc() throws Exception {

@@ -67,6 +67,24 @@ class TableCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ids | ' To check it, print its rows with --output-command, and use --guarantee exactly-once. For a total, use --compare final-values.'
+        http exactly-once | ' To check it, print its rows with --output-command.'
+        final-values | ' To check it, print its rows with --output-command.'
+        sink exactly-once | ' To check it, make the output command print its rows. For a total, use --compare final-values.'
+        sink final-values | ''
+        """)
+    void theAdviceOnARepetitionNamesNoOptionThatWasGiven(String options, String advice) {
+        String steps =
+                "table lost-response INSERT UPDATE; deliver b; call b INSERT; hit b UPDATE; cell b 2 lost-response;"
+                        + " call b INSERT; call b UPDATE; out b";
+
+        assertContains(
+                "an idempotent write." + advice + "]",
+                PlantedTable.of(options, steps).all(Finding.Note.class));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"hit b BEGIN; point b BEGIN", "unreached-point b BEGIN"})
     void theFirstStoryAndTheRepeatCommandNameAStatementWhoseFaultHappened(String firstCell) {
         PlantedTable run =

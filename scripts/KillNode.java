@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e809d760
+// The formatter notices an edit by this checksum: db7ca5d9
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -6851,9 +6851,8 @@ public class KillNode implements Callable<Integer> {
                 // An earlier release didn't record the ticks, but the command names the node's directory.
                 String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
                 String command = String.valueOf(fields.get("command"));
-                return fields.get("startTicks") == null
-                        && arguments.contains(NODE_ARGUMENT)
-                        && command.endsWith(", " + arguments + "]");
+                boolean lacksMark = command.contains(NODE_ARGUMENT) && !arguments.contains(NODE_ARGUMENT);
+                return fields.get("startTicks") == null && !lacksMark && command.endsWith(", " + arguments + "]");
             });
         }
 

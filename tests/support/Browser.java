@@ -97,9 +97,14 @@ public class Browser implements Closeable {
         }
     }
 
+    /** Opens a page that needs no script, and waits until it has loaded. */
+    public void load(String url) throws Exception {
+        call("POST", session + "/url", Map.of("url", url));
+    }
+
     /** Opens a page, and waits until its script has drawn it. */
     public void open(String url) throws Exception {
-        call("POST", session + "/url", Map.of("url", url));
+        load(url);
         TestCluster.await(
                 "the page has drawn itself",
                 () -> js("return document.documentElement.dataset.ready != null")

@@ -115,7 +115,7 @@ class JupyterTest {
         Files.writeString(export, Files.readString(export).replaceAll("(?s)<script.*?</script>", ""));
         try (Browser browser = new Browser()) {
             browser.viewport(EXPORT_WIDTH_PX, EXPORT_HEIGHT_PX, false);
-            browser.open(export.toUri().toString());
+            browser.load(export.toUri().toString());
 
             assertTrue(browser.number("return document.querySelector('img').height") >= MIN_CHART_HEIGHT_PX);
             assertEquals(3, browser.number("return document.querySelectorAll('details:not([open])').length"));

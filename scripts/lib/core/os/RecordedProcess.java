@@ -37,9 +37,8 @@ public final class RecordedProcess {
             // An earlier release didn't record the ticks, but the command names the node's directory.
             String arguments = String.join(", ", process.info().arguments().orElse(new String[0]));
             String command = String.valueOf(fields.get("command"));
-            return fields.get("startTicks") == null
-                    && arguments.contains(NODE_ARGUMENT)
-                    && command.endsWith(", " + arguments + "]");
+            boolean lacksMark = command.contains(NODE_ARGUMENT) && !arguments.contains(NODE_ARGUMENT);
+            return fields.get("startTicks") == null && !lacksMark && command.endsWith(", " + arguments + "]");
         });
     }
 

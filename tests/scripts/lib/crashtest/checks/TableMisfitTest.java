@@ -18,13 +18,19 @@ class TableMisfitTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        feed 6; sink a d e f; nearly-keyed 1 | *: 1 key had several rows. For example, key-0 had 2 rows, with the IDs a and d. If a key may have several rows, make the output command print only its newest one. Otherwise*
+        feed 6; sink a d e f; nearly-keyed 1 | *: 1 key had several rows. For example, key-0 had 2 rows, \
+        with the IDs a and d. If a key may have several rows, make the output command print only its newest one. Other*
         feed 7; sink a d g e f; nearly-keyed 1 | *key-0 had 3 rows, with the IDs a to g.*
-        feed 6; sink e f; nearly-keyed 1 | *: 1 key had no row. For example, key-0 had no row after ID d. If such records delete a row or are ignored on purpose, use --compare final-values*
-        feed 6; sink e f; nearly-keyed 1 2 | *after ID d, from record 2 of the input file. If such* leave them out of the input file, or use*
-        feed 6; sink a b c; nearly-keyed 1 | *: 3 keys kept an older record. For example, key-0 still had ID a after ID d; key-1 still had ID b after ID e. If such*
-        feed 6; sink a b f; sink a f; nearly-keyed 1 | *: 1 key had no row, and 1 key kept an older record. For example, key-1 had no row after ID e; key-0 still*
-        feed 6; sink f; sink a d b; nearly-keyed 1 | *: 1 key had several rows, and 1 key had no row, and 1 key kept*key-0 had 2*; key-2 had no*; key-1 still*
+        feed 6; sink e f; nearly-keyed 1 | *: 1 key had no row. For example, key-0 had no row after ID d. \
+        If such records delete a row or are ignored on purpose, use --compare final-values*
+        feed 6; sink e f; nearly-keyed 1 2 | *after ID d, from record 2 of the input file. \
+        If such* leave them out of the input file, or use*
+        feed 6; sink a b c; nearly-keyed 1 | *: 3 keys kept an older record. For example, \
+        key-0 still had ID a after ID d; key-1 still had ID b after ID e. If such*
+        feed 6; sink a b f; sink a f; nearly-keyed 1 | *: 1 key had no row, and 1 key kept an older record. \
+        For example, key-1 had no row after ID e; key-0 still*
+        feed 6; sink f; sink a d b; nearly-keyed 1 | *: 1 key had several rows, and 1 key had no row, \
+        and 1 key kept*key-0 had 2*; key-2 had no*; key-1 still*
         feed 6; sink e f; nearly-keyed 1; sink d e f | *: 1 key had no row.*
         feed 6; same-key f c; sink a d e f; nearly-keyed 1; same-key g a; sink g e f | *: 1 key had several rows.*
         """)

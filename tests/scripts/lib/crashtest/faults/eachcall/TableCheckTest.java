@@ -68,10 +68,12 @@ class TableCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        ids | ' To check it, print its rows with --output-command, and use --guarantee exactly-once. For a total, use --compare final-values.'
+        ids | ' To check it, print its rows with --output-command, and use --guarantee exactly-once. \
+        For a total, use --compare final-values.'
         http exactly-once | ' To check it, print its rows with --output-command.'
         final-values | ' To check it, print its rows with --output-command.'
-        sink exactly-once | ' To check it, make the output command print its rows. For a total, use --compare final-values.'
+        sink exactly-once | ' To check it, make the output command print its rows. \
+        For a total, use --compare final-values.'
         sink final-values | ''
         """)
     void theAdviceOnARepetitionNamesNoOptionThatWasGiven(String options, String advice) {

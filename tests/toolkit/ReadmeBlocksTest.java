@@ -41,16 +41,15 @@ class ReadmeBlocksTest {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void theFirstBlockAndALoadTestWorkThroughTheCatalog() throws Exception {
-        String cleanup = "jbang cluster@kraft-lab delete\n";
-        String block = NewUser.readmeBlocks().get(0);
-        assertTrue(block.endsWith(cleanup), block);
+        String load = """
+            jbang create-topic@kraft-lab load --partitions 1
+            jbang perf@kraft-lab --topic load --num-records 1000 --record-size 100 --throughput -1 > perf.txt
+            """;
         user = new NewUser(Jdks.newest());
         user.installJBang();
 
-        checkThePipeline(block.replace(cleanup, "") + """
-            jbang create-topic@kraft-lab load --replication-factor 2 --partitions 1
-            jbang perf@kraft-lab --topic load --num-records 1000 --record-size 100 --throughput -1 > perf.txt
-            """ + cleanup);
+        // The load comes directly after the start, while every node is running.
+        checkThePipeline(NewUser.readmeBlocks().get(0).replaceFirst("cluster@kraft-lab up.*\n", "$0" + load));
 
         String result = Files.readString(user.clone.resolve("perf.txt"));
         assertTrue(result.contains("1000 records sent"), result);

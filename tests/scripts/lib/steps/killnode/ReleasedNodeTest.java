@@ -125,6 +125,19 @@ class ReleasedNodeTest {
         assertEquals(List.of(false, false), new Opinions().apply(node));
     }
 
+    /** Whatever the umask is, nobody else may choose the process that gets the node's signals. */
+    @Test
+    void aRewrittenNodeFileIsWritableOnlyByItsOwner() throws Exception {
+        NodeFileTest.writeNode(directory.resolve("kafka01/node.json"), copyNode("dab7af2"));
+        Path draft = Files.createFile(node.resolve("node.json.new"));
+        Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-rw-rw-"));
+
+        new NodeProcess(node).recordFault(null);
+
+        assertEquals(
+                "rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(node.resolve("node.json"))));
+    }
+
     private Object askWithoutProc() throws Exception {
         Object opinions =
                 MacOsImitation.loadWithoutProc(Opinions.class).getConstructor().newInstance();

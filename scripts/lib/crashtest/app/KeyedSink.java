@@ -45,7 +45,7 @@ public final class KeyedSink implements InputFeeder.Gate {
     /** Is true from the disappearance of a row after a restart until the next inspection. */
     private boolean isRebuilding;
 
-    /** Is true once a row has stayed wrong despite the time for a rebuild, which the run then saves. */
+    /** Is true once the extra time for a rebuild hasn't repaired a row. Later inspections don't wait that long. */
     private boolean hasMissedRebuild;
 
     /** The table has been checked for this many records. */

@@ -66,7 +66,7 @@ final class TableSurvey {
         sink.awaitCurrent();
         Instant caughtUpAt = stage.clock.now();
         if (output.sinkRows().isEmpty() && Collections.max(templates) > 1) {
-            // The newest record of every key may be a deletion, which the input's first record hardly is.
+            // The newest record of every key may be a deletion. The input's first record is unlikely to be one.
             storesRepetitions(List.of(0));
         }
         if (output.sinkRows().isEmpty() || keepsEveryRecord()) {
@@ -104,7 +104,7 @@ final class TableSurvey {
         return sink.keys().isUpdate(stage.feeder.count() - 1);
     }
 
-    /** Whether a template creates a row can be tested only until its key has one, so this is best known early. */
+    /** Shows which templates create a row. That can't be tested any more once every key has a row. */
     private void giveEachKeyARecord() throws Exception {
         int keys = sink.keys().count;
         if (Collections.max(templates) > 1 && keys > stage.feeder.count() && keys <= 2 * stage.feeder.count()) {

@@ -97,15 +97,21 @@
       <scope>compile</scope>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <version>1.6.30</version>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>2.7</version>
       <scope>compile</scope>
     </dependency>
     <dependency>
       <groupId>io.get-coursier</groupId>
       <artifactId>interface</artifactId>
       <version>1.0.30</version>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>1.6.30</version>
       <scope>compile</scope>
     </dependency>
     <dependency>
@@ -124,12 +130,6 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server-common</artifactId>
       <version>4.4.0</version>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-      <version>2.7</version>
       <scope>compile</scope>
     </dependency>
     <dependency>
@@ -176,7 +176,7 @@
             <exclude>scripts/sources/**</exclude>
             <exclude>tests/**</exclude>
             <!-- CodecLibraries compiles these when a run needs them. -->
-            <exclude>scripts/codecs/**</exclude>
+            <exclude>scripts/crashtest/codecs/**</exclude>
           </excludes>
           <!-- The linter has libraries of its own, so only JBang builds it. -->
           <testExcludes>
@@ -223,7 +223,7 @@
                   </includes>
                 </resource>
                 <resource>
-                  <directory>scripts/codecs</directory>
+                  <directory>scripts/crashtest/codecs</directory>
                   <targetPath>codecs</targetPath>
                   <includes>
                     <include>*.java</include>

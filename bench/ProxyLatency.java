@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import scripts.crashtest.calls.Dependency;
+import scripts.crashtest.calls.Treatment;
 import scripts.lib.cluster.network.ProxyAccess;
-import scripts.lib.crashtest.calls.Dependency;
-import scripts.lib.crashtest.calls.Treatment;
 
 /** Measures the round trip of a small call to a local server, directly and through the proxy of --dependency. */
 final class ProxyLatency {

@@ -65,7 +65,7 @@ final class SourceLists {
             "scripts.lib.core.cli.Messages",
             "scripts.lib.core.os.OwnFiles",
             "scripts.lib.core.os.RunLock",
-            "scripts.lib.crashtest.run.Families",
+            "scripts.crashtest.run.Families",
             "scripts.lib.experiments.engine.Engine",
             "scripts.lib.experiments.explore.Exploration",
             "scripts.lib.experiments.workload.UserProducer",

@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.analysis.report.ReportServer;
 import scripts.lib.analysis.report.RunInputs;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.runtime.NodeControl;
@@ -95,11 +96,10 @@ public class Dashboard implements Callable<Integer> {
     public Integer call() throws Exception {
         home.connectIfTyped(common);
         if (inputs.isEmpty()) common.requireReachable();
-        Report report = report();
         List<ReportRun> runs =
                 inputs.isEmpty() ? List.of(new ReportRun("live")) : RunInputs.open(inputs, RunInputs.Reading.FOLLOWED);
         cluster = new LiveCluster(runs.get(0));
-        return report.serve(runs, () -> {
+        return ReportServer.serve(runs, port, common, () -> {
             watch("cluster", Duration.ofSeconds(1), () -> watchCluster(runs.get(0)));
             watch("nodes", Duration.ofSeconds(3), this::watchNodes);
             watch(
@@ -107,17 +107,6 @@ public class Dashboard implements Callable<Integer> {
                     Duration.ofMillis(500),
                     () -> cluster.watchTopics(connect("topics", event -> {}).clients()));
         });
-    }
-
-    private Report report() {
-        Report report = new Report();
-        report.common = common.forStep("report", common.err, event -> {});
-        report.serve = true;
-        report.port = port;
-        report.common.json = common.json;
-        report.common.events = common.events;
-        report.common.out = common.out;
-        return report;
     }
 
     // ---- Each watch has its own thread, so that a slow request delays no other ----

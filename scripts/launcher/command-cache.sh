@@ -87,7 +87,8 @@ add_script_inputs() {
 }
 
 add_library_inputs() {
-  kl_inputs+=("$kl_repo"/scripts/{*.java,{all,codecs,sources}/*,lib/*/*/*,lib/*/*/*/*} "$kl_repo"/compose/{*.yaml,*/*.env})
+  kl_inputs+=("$kl_repo"/scripts/{*.java,{all,sources}/*,crashtest/{*/*,*/*/*},lib/*/{*/*,*/*/*}})
+  kl_inputs+=("$kl_repo"/compose/{*.yaml,*/*.env})
 }
 
 # Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.

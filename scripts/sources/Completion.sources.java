@@ -2,7 +2,7 @@
 //SOURCES CrashTest.sources.java
 //SOURCES Lab.sources.java
 //SOURCES FailoverMatrix.sources.java
-//SOURCES Dashboard.sources.java
+//SOURCES Report.sources.java
 //SOURCES Witness.sources.java
 //SOURCES Grade.sources.java
 //SOURCES CheckDelivery.sources.java
@@ -37,6 +37,7 @@
 //SOURCES ../Outages.java
 //SOURCES ../PowerOff.java
 //SOURCES ../ProbeCluster.java
+//SOURCES ../Report.java
 //SOURCES ../WatchLeaders.java
 //SOURCES ../Witness.java
 //SOURCES ../lib/steps/createtopic/CreateTopicCommand.java

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import scripts.crashtest.input.AppRecord;
+import scripts.crashtest.input.InputRecords;
+import scripts.crashtest.input.ListedInput;
+import scripts.crashtest.input.Template;
+import scripts.crashtest.input.TemplateInput;
 import scripts.lib.checks.reported.RecordId;
-import scripts.lib.crashtest.input.AppRecord;
-import scripts.lib.crashtest.input.InputRecords;
-import scripts.lib.crashtest.input.ListedInput;
-import scripts.lib.crashtest.input.Template;
-import scripts.lib.crashtest.input.TemplateInput;
 
 /** Creates input records for the tests of crash-test's parts. */
 public final class Inputs {

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import scripts.crashtest.input.schema.CodecLibraries;
+import scripts.crashtest.input.schema.SchemaFormat;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.crashtest.input.schema.CodecLibraries;
-import scripts.lib.crashtest.input.schema.SchemaFormat;
 import toolkit.AliasTest;
 
 /**

@@ -28,6 +28,7 @@ import support.Repository;
 class ArchitectureTest {
     private static final Path SCRIPTS = Repository.ROOT.resolve("scripts");
     private static final Path LIB = SCRIPTS.resolve("lib");
+    private static final Path CRASH_TEST = SCRIPTS.resolve("crashtest");
     private static final Path SOURCE_LISTS = SCRIPTS.resolve("sources");
     private static final List<String> AREAS_BOTTOM_UP = List.of(
             "core",
@@ -39,13 +40,15 @@ class ArchitectureTest {
             "options",
             "analysis",
             "teaching",
-            "experiments",
-            "crashtest");
+            "experiments");
     private static final String STANDALONE =
             "(?:CreateTopic|PerfTest|FindController|KillNode|WatchIsr|ResilientProducer)";
 
     /** Matches imports and fully qualified names. Group 1 is the area, and group 2 is the package inside it. */
     private static final Pattern LIBRARY_PACKAGE = Pattern.compile("\\bscripts\\.lib\\.(\\w+)((?:\\.[a-z]+)+)");
+
+    /** Group 1 is a package of the library or of crash-test. A name in a string is only loaded at run time. */
+    private static final Pattern PACKAGE = Pattern.compile("(?<!\")\\bscripts\\.((?:lib|crashtest)(?:\\.[a-z]+)+)");
 
     /** Group 1 is the full name, and group 2 is its last part. */
     private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.([\\w*]+));");
@@ -54,9 +57,7 @@ class ArchitectureTest {
     void everyClassIsInAPackageOfAnArea() throws IOException {
         Set<String> areas = new TreeSet<>();
         for (Path file : sources(LIB)) {
-            int depth = LIB.relativize(file).getNameCount();
-            boolean isPartOfAPackage = depth == 4 && areaOf(file).equals("crashtest");
-            assertTrue(depth == 3 || isPartOfAPackage, file + " isn't in scripts/lib/AREA/PACKAGE");
+            assertEquals(3, LIB.relativize(file).getNameCount(), file + " isn't in scripts/lib/AREA/PACKAGE");
             areas.add(areaOf(file));
         }
 
@@ -65,7 +66,7 @@ class ArchitectureTest {
 
     @Test
     void everyPackageDescribesItsPurpose() throws IOException {
-        for (Path file : sources(LIB)) {
+        for (Path file : sources(LIB, CRASH_TEST)) {
             Path description = file.resolveSibling("package-info.java");
             assertTrue(Files.exists(description), description + " is missing");
         }
@@ -82,13 +83,10 @@ class ArchitectureTest {
     @Test
     void packagesFormNoCycle() throws IOException {
         Map<String, Set<String>> dependencies = new TreeMap<>();
-        for (Path file : sources(LIB)) {
-            String user = LIB.relativize(file.getParent()).toString().replace(File.separatorChar, '.');
+        for (Path file : sources(LIB, CRASH_TEST)) {
+            String user = SCRIPTS.relativize(file.getParent()).toString().replace(File.separatorChar, '.');
             Set<String> used = dependencies.computeIfAbsent(user, name -> new TreeSet<>());
-            LIBRARY_PACKAGE
-                    .matcher(Files.readString(file))
-                    .results()
-                    .forEach(match -> used.add(match.group(1) + match.group(2)));
+            PACKAGE.matcher(Files.readString(file)).results().forEach(match -> used.add(match.group(1)));
             used.remove(user);
         }
 
@@ -158,11 +156,12 @@ class ArchitectureTest {
         Pattern request = Pattern.compile("\\.describeMetadataQuorum\\(|new DescribeQuorumRequest\\b");
 
         assertEquals(List.of(), find(LIB, request, (file, match) -> !file.endsWith("QuorumRequests.java")));
+        assertEquals(List.of(), find(CRASH_TEST, request.pattern()));
     }
 
     @Test
     void aFaultNeverSeesTheRealApplication() throws IOException {
-        assertEquals(List.of(), find(LIB.resolve("crashtest/faults"), "crashtest\\.app\\.(live|container)"));
+        assertEquals(List.of(), find(CRASH_TEST.resolve("faults"), "crashtest\\.app\\.(live|container)"));
     }
 
     @Test
@@ -170,20 +169,48 @@ class ArchitectureTest {
         BiPredicate<Path, MatchResult> isOutside =
                 (file, family) -> !file.getParent().endsWith(family.group(1)) && !file.endsWith("Families.java");
 
-        assertEquals(List.of(), find(LIB, Pattern.compile("crashtest\\.faults\\.([a-z]+)"), isOutside));
+        assertEquals(List.of(), find(CRASH_TEST, Pattern.compile("crashtest\\.faults\\.([a-z]+)"), isOutside));
     }
 
     /** A class name in a string is allowed, because it starts a process instead of calling the script. */
     @Test
-    void theLibraryNeverUsesAScript() throws IOException {
-        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.)\\S+|(?<!\")\\bscripts\\.[A-Z]\\w*"));
+    void neitherTheLibraryNorCrashTestUsesAScript() throws IOException {
+        String script = "(?<!\")\\bscripts\\.[A-Z]\\w*";
+
+        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.)\\S+|" + script));
+        assertEquals(List.of(), find(CRASH_TEST, script));
     }
 
-    /** Entry scripts share a package with the standalone scripts, so they would need no import. */
+    /** The report shows a stored crash test, and the completion lists the options of every command. */
     @Test
-    void nothingInScriptsUsesAStandaloneScript() throws Exception {
+    void onlyThreeCommandsCompileCrashTest() throws IOException {
+        Set<String> lists = new TreeSet<>();
+        for (Path list : sources(SOURCE_LISTS)) {
+            if (compilesCrashTest(list)) {
+                lists.add(list.getFileName().toString().replace(".sources.java", ""));
+            }
+        }
+        lists.removeIf(name -> Files.notExists(SCRIPTS.resolve(name + ".java")));
+
+        assertEquals(Set.of("Completion", "CrashTest", "Report"), lists);
+    }
+
+    private static boolean compilesCrashTest(Path list) throws IOException {
+        for (String line : Files.readAllLines(list)) {
+            String file = line.replace("//SOURCES ", "");
+            boolean isList = file.endsWith(".sources.java");
+            if (isList ? compilesCrashTest(list.resolveSibling(file)) : file.startsWith("../crashtest/")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The scripts share a package, so they would need no import. */
+    @Test
+    void noScriptUsesAnother() throws Exception {
         Map<String, Set<String>> users = new TreeMap<>(SourceForm.dependencies(SourceForm.below(SCRIPTS)));
-        users.values().forEach(used -> used.removeIf(name -> !name.matches("scripts\\." + STANDALONE)));
+        users.values().forEach(used -> used.removeIf(name -> !name.matches("scripts\\.[A-Z]\\w*")));
         users.values().removeIf(Set::isEmpty);
 
         assertEquals(Map.of(), users);
@@ -255,10 +282,14 @@ class ArchitectureTest {
         return violations;
     }
 
-    private static List<Path> sources(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(file -> file.toString().endsWith(".java")).toList();
+    private static List<Path> sources(Path... directories) throws IOException {
+        List<Path> sources = new ArrayList<>();
+        for (Path directory : directories) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+            }
         }
+        return sources;
     }
 
     private static String packageOf(Path file) {

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.crashtest.input.schema.CodecLibraries;
-import scripts.lib.crashtest.input.schema.SchemaFormat;
+import scripts.crashtest.input.schema.CodecLibraries;
+import scripts.crashtest.input.schema.SchemaFormat;
 import support.Repository;
 import support.TestCluster;
 
@@ -54,7 +54,8 @@ final class Compilation {
     }
 
     /**
-     * Returns the jars on the tests' class path and those for scripts/codecs and the formatter, without the jar of the
+     * Returns the jars on the tests' class path and those for scripts/crashtest/codecs and the formatter, without the
+     * jar of the
      * scripts and tests.
      */
     static String libraries() throws Exception {

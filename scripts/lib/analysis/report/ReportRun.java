@@ -22,10 +22,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.util.Notices;
 
 /** A run: its event files and latency files, read as far as they go, and what is kept of them for the page. */
 public final class ReportRun implements Consumer<Map<String, Object>> {
@@ -179,6 +181,16 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         notes.add(ReportTranslator.Text.of(key, parts));
     }
 
+    /** Tells the user which input was skipped. */
+    public void warn(Notices notices) {
+        PageData.Damage damage = damage();
+        if (damage.lines() > 0) {
+            String lines = Quantity.plain(damage.lines(), "damaged line");
+            notices.say("Skipped %s in %s (first error: %s).", lines, name, damage.first());
+        }
+        notes.forEach(note -> notices.say("%s: %s", name, note));
+    }
+
     // ---- Reading ----
 
     /** Lists the folder's event files and latency files; a ledger is neither. */
@@ -318,6 +330,9 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     private synchronized void event(Event event) {
         if (event.has("ts") && event.has("type")) {
+            if (model.ownPage.isEmpty() && event.type().equals("crash-test-verdict")) {
+                note("note.crash-test");
+            }
             model.accept(event);
         } else {
             foreignLines++;

@@ -1,0 +1,2 @@
+/** Runs an application whose command starts with "docker run". */
+package scripts.crashtest.app.container;

@@ -1,0 +1,200 @@
+package scripts.crashtest.app.live;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import scripts.lib.core.cli.Cli;
+
+/** Finds the settings that an application declares, and the environment variable that overrides each of them. */
+final class AppConfiguration {
+    private static final Pattern FILE_NAME = Pattern.compile("(?:BOOT-INF/classes/|META-INF/)?(?:config/)?"
+            + "(?:application|bootstrap|microprofile-config)(?:-(?<profile>[\\w-]+))?\\.(?:properties|ya?ml)");
+    private static final List<String> DIRECTORIES =
+            List.of("", "config", "META-INF", "src/main/resources", "src/main/resources/META-INF");
+    private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle", "build.gradle.kts");
+    private static final int MAX_FILE_BYTES = 1_000_000;
+
+    /** Quarkus writes a profile before the name, as in "%dev.name" or "%dev,test.name". */
+    private static final Pattern PROFILE_PREFIX = Pattern.compile("%([^.]+)\\.(.+)");
+
+    private static final Pattern PROFILE_CHOICE = Pattern.compile("(?i)quarkus[._]profile=([\\w,-]+)");
+    private static final Pattern NAMED_STREAM = Pattern.compile("kafka\\.streams\\.(?!default\\.)[^.]+\\.");
+    private static final Pattern DEV_MODE = Pattern.compile("quarkus[: ]?(?i:dev)\\b");
+
+    /** Has a sentence for each file whose settings couldn't be overridden. */
+    final List<String> warnings = new ArrayList<>();
+
+    private final Set<String> variables = new TreeSet<>();
+    private final Set<String> baseSettings = new HashSet<>();
+    private final Map<String, String> streamsByProfileSetting = new HashMap<>();
+    private final Set<String> activeProfiles;
+    private final Set<Path> visited = new HashSet<>();
+    private boolean usesMicronaut;
+
+    /** Searches the working directory, the files and directories that the command names, and the environment. */
+    AppConfiguration(Path directory, List<String> command, Map<String, String> environment) {
+        String line = String.join(" ", command);
+        activeProfiles = findProfiles(line, environment);
+        usesMicronaut = Stream.of("io.micronaut", "mn:run", "KAFKA_STATE_DIR=").anyMatch(line::contains);
+        variables.addAll(environment.keySet());
+
+        readDirectory(directory);
+        BUILD_FILES.forEach(name -> readFile(directory.resolve(name)));
+        for (String word : line.split("[\\s'\",=" + File.pathSeparator + "]+")) {
+            if (word.matches("(\\w:)?[\\w./\\\\+@-]+\\*?")) {
+                readNamed(directory, word);
+            }
+        }
+
+        // Micronaut would create a stream that only an inactive environment declares, and fail on its empty topology.
+        streamsByProfileSetting.forEach((setting, stream) -> {
+            if (baseSettings.stream().anyMatch(base -> base.startsWith(stream))) {
+                variables.add(variableFor(setting));
+            }
+        });
+    }
+
+    private static Set<String> findProfiles(String line, Map<String, String> environment) {
+        Matcher choice = PROFILE_CHOICE.matcher(line);
+        String usual = DEV_MODE.matcher(line).find() ? "dev" : "prod";
+        String chosen = choice.find() ? choice.group(1) : environment.getOrDefault("QUARKUS_PROFILE", usual);
+        return Set.copyOf(List.of(chosen.split(",")));
+    }
+
+    /** Returns the names of the variables that would override the declared settings. */
+    Stream<String> variables() {
+        return variables.stream();
+    }
+
+    boolean usesMicronaut() {
+        return usesMicronaut;
+    }
+
+    private void readNamed(Path directory, String word) {
+        if (word.endsWith("*")) {
+            list(directory.resolve(word.substring(0, word.length() - 1))).forEach(this::readJar);
+        } else if (word.endsWith(".jar")) {
+            // quarkus-run.jar only starts the application, which is in the directory "app" beside it.
+            readJar(directory.resolve(word));
+            list(directory.resolve(word).resolveSibling("app")).forEach(this::readJar);
+        } else if (word.matches(".*\\.(properties|ya?ml|java)")) {
+            readFile(directory.resolve(word));
+        } else if (Files.isDirectory(directory.resolve(word))) {
+            readDirectory(directory.resolve(word));
+        } else if (word.matches("(.*/)?bin/[^/]+")) {
+            // Gradle's start script has the application's JAR files in the directory "lib" beside its own.
+            usesMicronaut |= list(directory.resolve(word).resolveSibling("../lib")).stream()
+                    .anyMatch(jar -> jar.getFileName().toString().startsWith("micronaut-"));
+        }
+    }
+
+    private void readDirectory(Path directory) {
+        DIRECTORIES.stream()
+                .flatMap(name -> list(directory.resolve(name)).stream())
+                .filter(file -> FILE_NAME.matcher(file.getFileName().toString()).matches())
+                .forEach(this::readFile);
+    }
+
+    private static List<Path> list(Path directory) {
+        try (Stream<Path> files = Files.list(directory.toAbsolutePath())) {
+            return files.filter(Files::isRegularFile).toList();
+        } catch (IOException absent) {
+            return List.of();
+        }
+    }
+
+    private void readFile(Path file) {
+        if (!Files.isRegularFile(file) || !visited.add(file.toAbsolutePath().normalize())) {
+            return;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            read(file.getFileName().toString(), file.toString(), in);
+        } catch (IOException e) {
+            // The application can't read the file either.
+        }
+    }
+
+    private void readJar(Path file) {
+        try (ZipFile jar = new ZipFile(file.toFile())) {
+            for (ZipEntry entry : Collections.list(jar.entries())) {
+                usesMicronaut |= entry.getName().matches("(io|META-INF)/micronaut/.*");
+                if (FILE_NAME.matcher(entry.getName()).matches()) {
+                    read(entry.getName(), entry.getName() + " in " + file, jar.getInputStream(entry));
+                }
+            }
+        } catch (IOException e) {
+            // The file isn't a JAR, or the command refers to it from another directory.
+        }
+    }
+
+    private void read(String name, String place, InputStream in) throws IOException {
+        String text = new String(in.readNBytes(MAX_FILE_BYTES), UTF_8);
+        usesMicronaut |= text.contains("io.micronaut");
+
+        Matcher usualName = FILE_NAME.matcher(name);
+        String fileProfile = usualName.matches() ? usualName.group("profile") : null;
+        try {
+            for (String setting : SettingNames.in(name, text)) {
+                usesMicronaut |= setting.startsWith("micronaut.");
+                Matcher prefixed = PROFILE_PREFIX.matcher(setting);
+                if (prefixed.matches()) {
+                    Stream.of(prefixed.group(1).split(",")).forEach(profile -> add(prefixed.group(2), profile));
+                } else if (fileProfile != null) {
+                    add(setting, fileProfile);
+                } else {
+                    baseSettings.add(setting);
+                    variables.add(variableFor(setting));
+                }
+            }
+        } catch (IOException e) {
+            warnings.add("Warning: " + Cli.printable(place) + " " + e.getMessage() + ", so its addresses and its state"
+                    + " directory may not be overridden.");
+        }
+    }
+
+    /**
+     * Quarkus recognizes the dashes in a channel's variable only if an active profile declares that setting. Otherwise,
+     * it would invent a further channel, so the variable is limited to its profile.
+     */
+    private void add(String setting, String profile) {
+        Matcher stream = NAMED_STREAM.matcher(setting);
+        if (stream.lookingAt()) {
+            streamsByProfileSetting.put(setting, stream.group());
+            return;
+        }
+
+        boolean isInactiveChannel = setting.startsWith("mp.messaging.") && !activeProfiles.contains(profile);
+        variables.add(isInactiveChannel ? toCapitals("%" + profile + "." + setting) : variableFor(setting));
+    }
+
+    /**
+     * Spring and Micronaut read an underscore as a dot, which would split a name that the user has chosen, such as that
+     * of a stream. They also accept a variable that is spelled like the setting.
+     */
+    private static String variableFor(String setting) {
+        boolean isPlain = setting.matches("[a-z\\d.]+(-servers|-dir|-registry-url)?") || setting.startsWith("mp.");
+        return isPlain ? toCapitals(setting) : setting;
+    }
+
+    private static String toCapitals(String setting) {
+        return setting.replaceAll("[^A-Za-z\\d]", "_").toUpperCase(Locale.ROOT);
+    }
+}

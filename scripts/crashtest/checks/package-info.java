@@ -1,0 +1,2 @@
+/** Judges a history. These checks apply to every family of faults. */
+package scripts.crashtest.checks;

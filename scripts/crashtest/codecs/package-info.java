@@ -1,0 +1,2 @@
+/** Encodes and decodes Avro and Protobuf. {@code CodecLibraries} compiles these classes when a run needs them. */
+package scripts.crashtest.codecs;

@@ -1,0 +1,2 @@
+/** Changes the input while the application is stopped. */
+package scripts.crashtest.faults.downtime;

@@ -1,0 +1,2 @@
+/** Crashes, stops, pauses, adds and removes instances of the application. */
+package scripts.crashtest.faults.process;

@@ -1,0 +1,2 @@
+/** Declares and validates the options of crash-test. */
+package scripts.crashtest.options;

@@ -1,0 +1,2 @@
+/** Records the application's output, and finds the input record that each output record came from. */
+package scripts.crashtest.output;

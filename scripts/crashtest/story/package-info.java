@@ -1,0 +1,2 @@
+/** Tells what happened to one record, as far as a history shows it. */
+package scripts.crashtest.story;

@@ -1,2 +1,0 @@
-/** Runs the real application: its processes, its proxies, its companions and the guard on its connections. */
-package scripts.lib.crashtest.app.live;

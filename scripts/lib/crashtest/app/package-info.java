@@ -1,4 +1,0 @@
-/**
- * Describes a running application through interfaces, and decides how long to wait for it. Nothing here needs Kafka.
- */
-package scripts.lib.crashtest.app;

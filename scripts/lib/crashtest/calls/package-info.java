@@ -1,2 +1,0 @@
-/** Finds the application's calls in its traffic, and lets a fault intercept them. */
-package scripts.lib.crashtest.calls;

@@ -1,2 +1,0 @@
-/** Judges a history. These checks apply to every family of faults. */
-package scripts.lib.crashtest.checks;

@@ -1,2 +1,0 @@
-/** Feeds the application a bad record among valid ones. */
-package scripts.lib.crashtest.faults.badrecords;

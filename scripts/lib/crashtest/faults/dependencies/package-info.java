@@ -1,2 +1,0 @@
-/** Injects faults into the connections to a database, an API or a schema registry. */
-package scripts.lib.crashtest.faults.dependencies;

@@ -1,2 +1,0 @@
-/** Injects faults into Kafka's nodes, into their links, and into the application's requests to them. */
-package scripts.lib.crashtest.faults.kafka;

@@ -1,2 +1,0 @@
-/** Reads the files of --input-file and --preload. */
-package scripts.lib.crashtest.input.file;

@@ -1,2 +1,0 @@
-/** Generates the input records, and feeds them to a topic or to an HTTP service. */
-package scripts.lib.crashtest.input;

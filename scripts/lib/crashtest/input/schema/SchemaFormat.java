@@ -1,8 +1,0 @@
-package scripts.lib.crashtest.input.schema;
-
-/** The schema types, under the names that a registry uses. */
-public enum SchemaFormat {
-    AVRO,
-    PROTOBUF,
-    JSON
-}

@@ -1,2 +1,0 @@
-/** Encodes and decodes records with Avro, Protobuf and JSON Schema, and serves the built-in schema registry. */
-package scripts.lib.crashtest.input.schema;

@@ -1,2 +1,0 @@
-/** Reads an application's log, and finds its errors. */
-package scripts.lib.crashtest.logs;

@@ -1,2 +1,0 @@
-/** Declares and validates the options of crash-test. */
-package scripts.lib.crashtest.options;

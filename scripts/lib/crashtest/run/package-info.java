@@ -1,2 +1,0 @@
-/** Takes the application through a scenario, one period for each fault. {@link Families} lists the faults. */
-package scripts.lib.crashtest.run;

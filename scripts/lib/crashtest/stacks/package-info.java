@@ -1,2 +1,0 @@
-/** Reads the thread dumps of the JVM and of Python, to find the line of code that waits for a call. */
-package scripts.lib.crashtest.stacks;

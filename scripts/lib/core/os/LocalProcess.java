@@ -30,19 +30,14 @@ public final class LocalProcess {
 
     /** Returns when a process started, in clock ticks since the boot, or null where there is no /proc. */
     public static Long startTicks(long pid) {
-        try {
-            return Long.valueOf(stat(pid)[19]);
-        } catch (IOException noSuch) {
-            return null;
-        }
+        return ProcessHandle.of(pid)
+                .flatMap(ProcessStat::of)
+                .map(ProcessStat::startTicks)
+                .orElse(null);
     }
 
     public static String bootId() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
-        } catch (IOException notLinux) {
-            return null;
-        }
+        return ProcessStat.of(ProcessHandle.current()).map(ProcessStat::bootId).orElse(null);
     }
 
     /** Returns a text that starts with the PID, and that differs for any later process that reuses the PID. */
@@ -69,22 +64,9 @@ public final class LocalProcess {
         }
     }
 
-    /** Reads the fields of /proc/PID/stat from the third on: the second may contain any character. */
-    private static String[] stat(long pid) throws IOException {
-        String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-        return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    }
-
     /** Returns false for a zombie as well: where nobody reaps orphans, as in containers without an init, it stays. */
     public static boolean isAlive(ProcessHandle process) {
-        try {
-            String[] fields = stat(process.pid());
-            // The first thread may be a zombie while others are still ending, and hold the ports.
-            boolean isZombie = fields[0].equals("Z") && fields[17].equals("1");
-            return !isZombie && process.isAlive();
-        } catch (IOException notLinux) {
-            return process.isAlive();
-        }
+        return ProcessStat.of(process).filter(ProcessStat::hasExited).isEmpty() && process.isAlive();
     }
 
     /** Returns the living JVMs with a mark of ours: a word of this beginning that ends with the path of a file here. */

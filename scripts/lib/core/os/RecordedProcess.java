@@ -1,11 +1,5 @@
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-
 package scripts.lib.core.os;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -14,11 +8,6 @@ import java.util.Optional;
 public final class RecordedProcess {
     /** Marks a node's process, so that another program with the node's settings as its argument isn't taken for it. */
     static final String NODE_ARGUMENT = "-Dkraft-lab.node=";
-
-    // These are positions in /proc/PID/stat, counted from the field after the name of the process.
-    private static final int STAT_STATE = 0;
-    private static final int STAT_THREADS = 17;
-    private static final int STAT_START_TICKS = 19;
 
     private RecordedProcess() {}
 
@@ -29,8 +18,11 @@ public final class RecordedProcess {
         }
 
         return ProcessHandle.of(pid.longValue()).filter(process -> {
+            // A JSON parser returns a small number as an Integer, so the values are compared as text.
             Map<String, Object> identity = identity(process);
-            if (!identity.isEmpty() && fields.entrySet().containsAll(identity.entrySet())) {
+            if (!identity.isEmpty()
+                    && identity.keySet().stream()
+                            .allMatch(name -> (identity.get(name) + "").equals(fields.get(name) + ""))) {
                 return true;
             }
 
@@ -48,20 +40,18 @@ public final class RecordedProcess {
      * inspected.
      */
     public static Map<String, Object> identity(ProcessHandle process) {
-        try {
-            // The name of the process is in parentheses, and may contain spaces.
-            String line = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
-            String[] stat = line.substring(line.lastIndexOf(')') + 2).split(" ");
-
-            // A killed node is a zombie until it is reaped, but it holds its ports until its last thread has ended.
-            if (stat[STAT_STATE].equals("Z") && stat[STAT_THREADS].equals("1")) {
-                return Map.of();
-            }
-            String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-            return Map.of("startTicks", JSON.std.anyFrom(stat[STAT_START_TICKS]), "bootId", bootId.strip());
-        } catch (IOException notLinux) {
-            Optional<Instant> started = process.info().startInstant();
-            return started.isPresent() ? Map.of("started", started.get().toString()) : Map.of();
+        Optional<ProcessStat> stat = ProcessStat.of(process);
+        if (stat.isPresent()) {
+            return stat.get().hasExited()
+                    ? Map.of()
+                    : Map.of(
+                            "startTicks",
+                            stat.get().startTicks(),
+                            "bootId",
+                            stat.get().bootId());
         }
+
+        Optional<Instant> started = process.info().startInstant();
+        return started.isPresent() ? Map.of("started", started.get().toString()) : Map.of();
     }
 }
